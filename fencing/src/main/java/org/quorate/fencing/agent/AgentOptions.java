@@ -36,7 +36,7 @@ final class AgentOptions {
       Pattern.compile(".*(pass|secret|key|kg|community|token|identity).*");
 
   /** Agents of one family: they call ipmitool and would put the password in its arguments. */
-  private static final Set<String> IPMI =
+  static final Set<String> IPMI =
       Set.of(
           "fence_ipmilan",
           "fence_ipmilanplus",

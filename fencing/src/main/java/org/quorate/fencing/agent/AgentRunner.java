@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +58,7 @@ public final class AgentRunner {
   private final Path agents;
   private final AgentOptions options;
   private final ReadyAgents readyAgents;
+  private final IpmiSessions sessions;
 
   /** Whether an agent's "off" is proof, by its program; judged anew when the file changed. */
   private final Map<Path, Judged> judged = new ConcurrentHashMap<>();
@@ -73,6 +75,7 @@ public final class AgentRunner {
     this.agents = agents;
     this.options = new AgentOptions(secrets, run);
     this.readyAgents = new ReadyAgents(options, this::launch);
+    this.sessions = new IpmiSessions(options);
   }
 
   /**
@@ -97,12 +100,20 @@ public final class AgentRunner {
   }
 
   /**
-   * These devices may be asked soon: agents for them are started and wait. Those of other devices
-   * are ended.
+   * These devices may be asked soon: their sessions begin, or agents for them are started and wait.
+   * Those of other devices are ended.
    */
   public void expect(Set<FenceSwitch> devices) {
+    devices.stream().filter(this::hasSession).forEach(sessions::begin);
     readyAgents.expect(
-        devices.stream().filter(this::startsSlowly).collect(Collectors.toUnmodifiableSet()));
+        devices.stream()
+            .filter(device -> !hasSession(device) && startsSlowly(device))
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  /** Only of the package's agents is it known what they do. */
+  private boolean hasSession(FenceSwitch device) {
+    return agents.equals(PROGRAMS) && IpmiSession.standsFor(device);
   }
 
   /** Python's last "action" counts; other programs may take the first, and start quickly. */
@@ -150,6 +161,11 @@ public final class AgentRunner {
     String detail;
     try {
       judge(device.agent(), timeout, process);
+      said = hasSession(device) ? sessions.ask(device, action, cancelled) : said;
+      if (said != AgentSaid.UNKNOWN) {
+        detail = "IPMI session: power is " + said.name().toLowerCase(Locale.ROOT);
+        return new AgentResult(said, detail, Duration.ofNanos(System.nanoTime() - began));
+      }
       if (cancelled.isDone()) {
         throw new CancellationException();
       }

@@ -32,6 +32,10 @@ class FenceIpmilanTest {
   private final List<String> arguments = new ArrayList<>();
   private Process bmc;
   private int port;
+  private AgentRunner runner;
+
+  /** With any other than "0" the agent itself does everything. */
+  private String powerWait = "0";
 
   @BeforeEach
   void startBmc() throws Exception {
@@ -42,6 +46,7 @@ class FenceIpmilanTest {
     try (DatagramSocket free = new DatagramSocket()) {
       port = free.getLocalPort();
     }
+    runner = new AgentRunner(AgentRunner.PROGRAMS, directory, directory.resolve("run"));
     Path chassis = directory.resolve("chassis");
     Files.writeString(
         chassis,
@@ -93,9 +98,36 @@ class FenceIpmilanTest {
 
   @Test
   void offIsReadBackTwice() throws Exception {
+    powerWait = "1";
     assertThat(run(FenceAction.OFF).said()).isEqualTo(AgentSaid.OFF);
     assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentSaid.OFF);
     assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentSaid.OFF);
+    assertThat(directory.resolve("power")).hasContent("0\n");
+  }
+
+  @Test
+  void aSessionAsksTheBmcEachTimeAndTheAgentTakesOverWhenItEnds() throws Exception {
+    AgentResult off =
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> run(FenceAction.OFF), end -> end.detail().startsWith("IPMI session"));
+    assertThat(off.said()).isEqualTo(AgentSaid.OFF);
+    assertThat(directory.resolve("power")).hasContent("0\n");
+    List<ProcessHandle> sessions =
+        ProcessHandle.current()
+            .children()
+            .filter(child -> child.info().commandLine().orElse("").contains("-p " + port))
+            .toList();
+    assertThat(sessions)
+        .isNotEmpty()
+        .noneMatch(one -> one.info().toString().contains("top-secret"));
+
+    Files.writeString(directory.resolve("power"), "1\n");
+    assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentSaid.ON);
+
+    sessions.forEach(ProcessHandle::destroyForcibly);
+    AgentResult byAgent = run(FenceAction.OFF);
+    assertThat(byAgent.said()).isEqualTo(AgentSaid.OFF);
     assertThat(directory.resolve("power")).hasContent("0\n");
   }
 
@@ -142,11 +174,10 @@ class FenceIpmilanTest {
                 "password", password,
                 "lanplus", "1",
                 "cipher", "3",
-                "power_wait", "0"),
+                "power_wait", powerWait),
             1);
     BlockingQueue<AgentResult> ends = new LinkedBlockingQueue<>();
-    new AgentRunner(Path.of("/usr/sbin"), directory, directory.resolve("run"))
-        .start(device, action, Duration.ofSeconds(30), ends::add);
+    runner.start(device, action, Duration.ofSeconds(30), ends::add);
     AgentResult end = ends.poll(40, TimeUnit.SECONDS);
     if (end == null) {
       throw new IOException("the agent's end was not reported");

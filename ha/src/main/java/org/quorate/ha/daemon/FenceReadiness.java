@@ -23,7 +23,7 @@ import org.quorate.model.NodeName;
  * master.
  */
 final class FenceReadiness implements Rounds.Round {
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration LOOK = Duration.ofMillis(500);
   private static final Duration NOBODY_TO_FENCE = Duration.ofSeconds(10);
 
   /** Longer than from a silent link to the last read-back; then the agents are not kept waiting. */

@@ -1,0 +1,66 @@
+package org.quorate.fencing.agent;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.FenceAction;
+import org.quorate.model.InvalidInput;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The sessions to BMCs whose nodes are being fenced, or may be soon. */
+final class IpmiSessions {
+  private static final Logger LOG = LoggerFactory.getLogger(IpmiSessions.class);
+
+  /** From a silent link to the last read-back; a BMC drops an idle session after a minute. */
+  private static final long LIFE_SECONDS = 15;
+
+  private final AgentOptions options;
+
+  /** An entry stays for its life, also after a failure: wrong logins in a row lock a BMC's user. */
+  private final Map<FenceSwitch, IpmiSession> open = new ConcurrentHashMap<>();
+
+  IpmiSessions(AgentOptions options) {
+    this.options = options;
+  }
+
+  /** Begins one unless the device has one. */
+  synchronized void begin(FenceSwitch device) {
+    if (open.containsKey(device)) {
+      return;
+    }
+    try {
+      IpmiSession session =
+          new IpmiSession(device, options.prepare(device, FenceAction.STATUS).environment());
+      open.put(device, session);
+      CompletableFuture.delayedExecutor(LIFE_SECONDS, TimeUnit.SECONDS)
+          .execute(
+              () -> {
+                open.remove(device);
+                session.close();
+              });
+    } catch (IOException | InvalidInput problem) {
+      LOG.debug("no session with {}: {}", device.name(), problem.getMessage());
+    }
+  }
+
+  /**
+   * As {@link IpmiSession#ask}. A lone question for the status begins none: it is a test of the
+   * device, and the agent has to pass it.
+   */
+  AgentSaid ask(FenceSwitch device, FenceAction action, CompletableFuture<Void> cancelled)
+      throws InterruptedException {
+    if (action == FenceAction.OFF) {
+      begin(device);
+    }
+    IpmiSession session = open.get(device);
+    if (session == null) {
+      return AgentSaid.UNKNOWN;
+    }
+    var unused = cancelled.whenComplete((nothing, why) -> session.abort());
+    return session.ask(action, cancelled::isDone);
+  }
+}
