@@ -22,6 +22,9 @@ public final class Rounds implements AutoCloseable {
   /** Bursts of events become one round. */
   private static final Duration GAP = Duration.ofMillis(20);
 
+  /** After a calm so many rounds need no gap: a recovery is a few, each waiting for the last. */
+  private static final int WITHOUT_GAP = 8;
+
   private final Duration period;
   private final Round round;
   private final Thread thread;
@@ -48,6 +51,7 @@ public final class Rounds implements AutoCloseable {
   }
 
   private void loop() {
+    long dueNanos = System.nanoTime();
     while (!closed) {
       Duration next = period;
       try {
@@ -61,7 +65,9 @@ public final class Rounds implements AutoCloseable {
         LOG.error("{}: the round ended early; the next one begins anew", thread.getName(), failed);
       }
       try {
-        Thread.sleep(GAP);
+        long now = System.nanoTime();
+        dueNanos = Math.max(dueNanos, now - WITHOUT_GAP * GAP.toNanos()) + GAP.toNanos();
+        Thread.sleep(Duration.ofNanos(dueNanos - now));
         await(next.compareTo(period) < 0 ? next : period);
       } catch (InterruptedException stop) {
         return;
