@@ -1,6 +1,7 @@
 package org.quorate.clusterfs;
 
 import java.util.Collection;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -28,7 +29,11 @@ public record Votes(
 
   /** The votes of these nodes; a node that is not a member has none. */
   public int of(Collection<Integer> nodeids) {
-    return nodeids.stream().distinct().mapToInt(nodeid -> nodes.getOrDefault(nodeid, 0)).sum();
+    int votes = 0;
+    for (Map.Entry<Integer, Integer> node : nodes.entrySet()) {
+      votes += nodeids.contains(node.getKey()) ? node.getValue() : 0;
+    }
+    return votes;
   }
 
   /** Whether these nodes, each of which keeps what it is given, are more than half of all votes. */

@@ -34,6 +34,7 @@ final class Leading {
    */
   void proceed(
       Votes votes, boolean counted, Acks acks, boolean entered, boolean lostQuorum, Now now) {
+    boolean saidOpen = said.equals(Optional.of(Kind.OPEN));
     boolean may =
         entered
             ? votes.suffice(Round.nodeids(round.members()))
@@ -41,7 +42,7 @@ final class Leading {
     boolean mayYetBeCounted =
         !(counted && round.isCountedBy(votes))
             && now.monotonicMillis() - beganMillis < COUNTING_MILLIS;
-    if (may && round.safeWith(acks.promisers(round), votes)) {
+    if (may && !saidOpen && round.safeWith(acks.promisers(round), votes)) {
       open(round.majorityOf(votes), now);
     } else if (!may && !mayYetBeCounted) {
       close(now);

@@ -5,7 +5,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.wire.RoundId;
@@ -48,7 +47,11 @@ record Round(
   }
 
   static Set<Integer> nodeids(Set<Member> members) {
-    return members.stream().map(Member::nodeid).collect(Collectors.toSet());
+    Set<Integer> nodeids = new HashSet<>();
+    for (Member member : members) {
+      nodeids.add(member.nodeid());
+    }
+    return nodeids;
   }
 
   /** Who took part in the last known epoch. */

@@ -3,16 +3,16 @@ package org.quorate.clusterfs.fuse;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.quorate.clusterfs.Errno;
@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A mounted {@link PveTree}. Reads are answered by the threads that take requests from the kernel;
- * changes, which may block while the cluster orders them, each run on a virtual thread, so a
- * stalled write never delays a read.
+ * A mounted {@link PveTree}. The thread that takes a request from the kernel answers it. One that
+ * takes a change, which blocks while the cluster orders it, first sees to it that another one
+ * listens: a stalled write never delays a read.
  */
 public final class FuseMount implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FuseMount.class);
@@ -35,6 +35,9 @@ public final class FuseMount implements AutoCloseable {
 
   /** Two readers: one more than is busy on the machines of the tests. */
   private static final int READERS = 2;
+
+  /** A thread that has answered a change ends when so many others listen. */
+  private static final int READERS_MAX = 10;
 
   /** Longer replies (large reads) are rare and get memory of their own. */
   private static final int REPLY_MAX = 16 << 10;
@@ -52,7 +55,11 @@ public final class FuseMount implements AutoCloseable {
   private final FuseOperations operations;
   private final KernelCache cache;
   private final Semaphore changes = new Semaphore(CHANGES_MAX);
-  private final List<Thread> readers = new ArrayList<>();
+
+  /** Threads that are not in a change. */
+  private final AtomicInteger readers = new AtomicInteger();
+
+  private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean closing;
 
   private FuseMount(int fd, Path target, PveTree tree, Supplier<View.Usage> usage, int gid) {
@@ -82,7 +89,7 @@ public final class FuseMount implements AutoCloseable {
     }
     FuseMount mount = new FuseMount(fd, target, tree, usage, gid);
     for (int i = 0; i < READERS; i++) {
-      mount.readers.add(Thread.ofPlatform().daemon().name("fuse-" + i).start(mount::serve));
+      mount.addReader();
     }
     return mount;
   }
@@ -123,9 +130,7 @@ public final class FuseMount implements AutoCloseable {
 
   /** Waits until nothing is asked any more: closed, or unmounted by someone else. */
   public void awaitEnd() throws InterruptedException {
-    for (Thread reader : readers) {
-      reader.join();
-    }
+    ended.await();
   }
 
   /** Whether {@link #close} was called. */
@@ -169,10 +174,16 @@ public final class FuseMount implements AutoCloseable {
         .anyMatch(fields -> fields.length > 4 && fields[4].equals(wanted));
   }
 
+  private void addReader() {
+    readers.incrementAndGet();
+    Thread.ofPlatform().daemon().name("fuse-reader").start(this::serve);
+  }
+
   private void serve() {
+    boolean needed = true;
     try (Arena arena = Arena.ofConfined()) {
       Kernel.Buffers buffers = Kernel.Buffers.allocate(arena, REQUEST_MAX, REPLY_MAX);
-      while (true) {
+      while (needed) {
         int n = Kernel.read(fd, buffers);
         if (n == -Kernel.ENODEV) {
           return; // unmounted
@@ -186,45 +197,49 @@ public final class FuseMount implements AutoCloseable {
           }
           return;
         }
-        take(buffers.in().asSlice(0, n).toArray(ValueLayout.JAVA_BYTE), buffers);
+        needed = take(buffers.in().asSlice(0, n).toArray(ValueLayout.JAVA_BYTE), buffers);
+      }
+    } finally {
+      if (needed) {
+        ended.countDown();
       }
     }
   }
 
-  private void take(byte[] message, Kernel.Buffers buffers) {
+  /** Answers it; whether this thread is to go on listening. */
+  private boolean take(byte[] message, Kernel.Buffers buffers) {
     Request request;
     try {
       request = Request.parse(message);
     } catch (FsException broken) {
       LOG.error("the kernel sent {}", broken.getMessage());
-      return;
+      return true;
     }
     if (!request.opcode().mayBlock()) {
-      reply(request, reply -> Kernel.write(fd, reply, buffers));
-      return;
+      reply(request, buffers);
+      return true;
     }
     if (!changes.tryAcquire()) {
       Kernel.write(fd, Reply.error(request, Errno.EBUSY).finish());
-      return;
+      return true;
     }
-    Thread.ofVirtual()
-        .name("fuse-change")
-        .start(
-            () -> {
-              try {
-                reply(request, reply -> Kernel.write(fd, reply));
-              } finally {
-                changes.release();
-              }
-            });
+    try {
+      if (readers.decrementAndGet() == 0) {
+        addReader();
+      }
+      reply(request, buffers);
+    } finally {
+      changes.release();
+    }
+    return readers.getAndUpdate(now -> now < READERS_MAX ? now + 1 : now) < READERS_MAX;
   }
 
-  private void reply(Request request, Consumer<ByteBuffer> out) {
+  private void reply(Request request, Kernel.Buffers buffers) {
     try {
-      operations.answer(request).ifPresent(reply -> out.accept(reply.finish()));
+      operations.answer(request).ifPresent(reply -> Kernel.write(fd, reply.finish(), buffers));
     } catch (RuntimeException bug) {
       LOG.error("a {} failed unexpectedly", request.opcode(), bug);
-      out.accept(Reply.error(request, Errno.EIO).finish());
+      Kernel.write(fd, Reply.error(request, Errno.EIO).finish(), buffers);
     }
   }
 
@@ -243,12 +258,10 @@ public final class FuseMount implements AutoCloseable {
     if (result < 0) {
       LOG.warn("cannot unmount {}: {}", target, Kernel.message(-result));
     }
-    for (Thread reader : readers) {
-      try {
-        reader.join(200);
-      } catch (InterruptedException stop) {
-        Thread.currentThread().interrupt();
-      }
+    try {
+      var unused = ended.await(400, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
     }
   }
 }

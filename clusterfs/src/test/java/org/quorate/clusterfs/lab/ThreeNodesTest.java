@@ -68,7 +68,7 @@ class ThreeNodesTest {
   @Test
   void theThreadsAChangePassesThroughHaveCorosyncsPriority() throws Exception {
     List<String> known = Priorities.of(cluster.daemon(1));
-    assertThat(known).contains("engine 2 99", "fuse-0 2 99", "VM Thread 2 99");
+    assertThat(known).contains("engine 2 99", "fuse-reader 2 99", "VM Thread 2 99");
     assertThat(known).anyMatch(thread -> thread.startsWith("cpg-") && thread.endsWith(" 2 99"));
     assertThat(known).contains("history 0 0");
   }
