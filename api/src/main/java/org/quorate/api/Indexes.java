@@ -24,7 +24,7 @@ final class Indexes {
     SortedMap<String, Set<String>> below = new TreeMap<>();
     for (Method method : table) {
       if (method.verb() == Verb.GET) {
-        there.add(shape(method.path()));
+        there.add(PathTemplate.shape(method.path()));
       }
       List<String> parts = Arrays.asList(method.path().substring(1).split("/"));
       for (int depth = 1; depth < parts.size(); depth++) {
@@ -38,7 +38,7 @@ final class Indexes {
     List<Method> indexes = new ArrayList<>();
     below.forEach(
         (path, names) -> {
-          if (there.add(shape(path))) {
+          if (there.add(PathTemplate.shape(path))) {
             indexes.add(index(path, names));
           }
         });
@@ -56,9 +56,5 @@ final class Indexes {
         Permission.anyUser(),
         Target.ANY_NODE,
         call -> rows);
-  }
-
-  private static String shape(String path) {
-    return path.replaceAll("\\{[^}]*}", "{}");
   }
 }

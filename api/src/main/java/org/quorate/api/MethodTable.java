@@ -46,7 +46,7 @@ public final class MethodTable {
     Map<String, Method> seen = new LinkedHashMap<>();
     for (MethodSet set : sets) {
       for (Method method : set.methods()) {
-        String shape = method.verb() + " " + method.path().replaceAll("\\{[^}]*}", "{}");
+        String shape = method.verb() + " " + PathTemplate.shape(method.path());
         if (seen.put(shape, method) != null) {
           throw new IllegalStateException(
               "two methods claim " + method.verb() + " " + method.path());
@@ -93,6 +93,20 @@ public final class MethodTable {
     String why = KnownMethods.whyNot(verb, segments).map(clause -> ": " + clause).orElse("");
     throw new ApiException(
         501, "Method '" + verb + " " + Quoted.of(path) + "' not implemented" + why);
+  }
+
+  /** As {@link #find(Verb, String)} among the {@link #methods} of a table, for who asks once. */
+  public static Found find(List<Method> methods, Verb verb, String path) {
+    List<String> segments = PathTemplate.decoded(path);
+    List<Method> fitting =
+        methods.stream()
+            .filter(
+                method ->
+                    method.verb() == verb
+                        && PathTemplate.of(method.path()).match(segments).isPresent())
+            .toList();
+    MethodSet set = () -> fitting.isEmpty() ? methods : fitting;
+    return new MethodTable(List.of(set)).find(verb, path);
   }
 
   /**

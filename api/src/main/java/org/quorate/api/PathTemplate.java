@@ -7,11 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** A method's path, cut into literal segments and {@code {variables}}. */
 record PathTemplate(List<String> segments) {
   /** A volume's name has slashes, which many clients send as they are. */
   private static final String REST = "{volume}";
+
+  private static final Pattern VARIABLE = Pattern.compile("\\{[^}]*}");
 
   static PathTemplate of(String template) {
     return new PathTemplate(cut(template));
@@ -54,7 +57,16 @@ record PathTemplate(List<String> segments) {
    * …/{vmid}}.
    */
   long variables() {
-    return segments.stream().filter(PathTemplate::isVariable).count();
+    long variables = 0;
+    for (String segment : segments) {
+      variables += isVariable(segment) ? 1 : 0;
+    }
+    return variables;
+  }
+
+  /** The template without its variables' names. */
+  static String shape(String template) {
+    return VARIABLE.matcher(template).replaceAll("{}");
   }
 
   /** The template with the variables filled in. */

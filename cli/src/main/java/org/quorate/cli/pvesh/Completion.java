@@ -89,10 +89,7 @@ final class Completion {
     }
     Method method;
     try {
-      method =
-          new MethodTable(List.of(session::methods))
-              .find(verb, Pvesh.normal(words.get(1)))
-              .method();
+      method = MethodTable.find(session.methods(), verb, Pvesh.normal(words.get(1))).method();
     } catch (ApiException none) {
       return Stream.of();
     }

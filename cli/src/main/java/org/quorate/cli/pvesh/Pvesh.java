@@ -185,10 +185,9 @@ public final class Pvesh implements Program {
       Session session, Verb verb, String path, Map<String, String> given) {
     List<String> names = new ArrayList<>(OWN);
     try {
-      new MethodTable(List.of(session::methods))
-          .find(verb, path).method().parameters().declared().stream()
-              .map(Parameters.Declared::name)
-              .forEach(names::add);
+      MethodTable.find(session.methods(), verb, path).method().parameters().declared().stream()
+          .map(Parameters.Declared::name)
+          .forEach(names::add);
     } catch (ApiException unknownPath) {
       return given; // the call itself says so
     }
@@ -216,7 +215,7 @@ public final class Pvesh implements Program {
   }
 
   private static void refuseOtherNodes(Session session, Verb verb, String path) {
-    MethodTable.Found found = new MethodTable(List.of(session::methods)).find(verb, path);
+    MethodTable.Found found = MethodTable.find(session.methods(), verb, path);
     String node = found.variables().getOrDefault("node", "localhost");
     boolean here = node.equals("localhost") || node.equals(session.node().value());
     if (found.method().target() == Target.NAMED_NODE && !here) {
