@@ -26,6 +26,21 @@ public final class LocalSocket {
    */
   public static SocketChannel connect(Path socket, Duration limit) throws IOException {
     SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+    try {
+      channel.configureBlocking(false);
+      if (channel.connect(UnixDomainSocketAddress.of(socket))) {
+        channel.configureBlocking(true);
+        return channel;
+      }
+    } catch (IOException notAtOnce) {
+      // Its queue may be full; any other reason is told by the second try.
+    }
+    channel.close();
+    return connectInTurn(socket, limit);
+  }
+
+  private static SocketChannel connectInTurn(Path socket, Duration limit) throws IOException {
+    SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
     CompletableFuture<Boolean> connected = new CompletableFuture<>();
     // Not on a virtual thread: there a full queue is refused at once instead of waited for.
     Thread.ofPlatform()
