@@ -13,6 +13,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./bench failover --runs 20",
+      "  ./bench failover --runs 20 --token 500",
       "  ./bench failover --runs 1 --timeline   what happens when?"
     })
 final class FailoverCommand extends BenchCommand {
@@ -26,9 +27,16 @@ final class FailoverCommand extends BenchCommand {
   @Option(names = "--timeline", description = "Print the timeline of each cut, too.")
   boolean timeline;
 
+  @Option(
+      names = "--token",
+      paramLabel = "MS",
+      description = "Corosync's token, with a coefficient of 0 (default: a new cluster's).")
+  int token;
+
   @Override
   public Integer call() throws Exception {
-    new FailoverBench(LabPaths.fromProperties().home(), Math.max(1, runs), timeline, out).run();
+    new FailoverBench(LabPaths.fromProperties().home(), Math.max(1, runs), timeline, token, out)
+        .run();
     return 0;
   }
 }

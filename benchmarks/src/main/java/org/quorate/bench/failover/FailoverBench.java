@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.quorate.bench.clusterfs.Machine;
 import org.quorate.lab.Progress;
+import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.demo.PowerCut;
 import org.quorate.lab.demo.Recovery;
@@ -30,13 +32,16 @@ public final class FailoverBench {
   private final LabPaths paths;
   private final int runs;
   private final boolean timelines;
+  private final int tokenMs;
   private final PrintStream out;
 
   /**
    * @param home the repository's root
    * @param timelines whether each cut's own is printed
+   * @param tokenMs Corosync's token, without a coefficient; 0 for what a new cluster has
    */
-  public FailoverBench(Path home, int runs, boolean timelines, PrintStream out) {
+  public FailoverBench(Path home, int runs, boolean timelines, int tokenMs, PrintStream out) {
+    this.tokenMs = tokenMs;
     this.paths = new LabPaths(home, home.resolve("benchmarks/target/failover"));
     this.runs = runs;
     this.timelines = timelines;
@@ -53,15 +58,50 @@ public final class FailoverBench {
     List<Phases> all = new ArrayList<>();
     try {
       LabPlan plan = new BringUp(paths, new Progress(out)).up(Optional.of(NODES), true);
+      if (tokenMs > 0) {
+        setToken(plan);
+      }
       measure(plan, all);
     } finally {
       var unused = new Removal(paths).down();
       if (!all.isEmpty()) {
         say("");
-        Phases.table(all).forEach(line -> say("%s", line));
+        Phases.table(all, tokenMs).forEach(line -> say("%s", line));
       }
     }
     say("%s", Machine.after(Machine.load()));
+  }
+
+  /** As an administrator does: in /etc/pve, with the next version. */
+  private void setToken(LabPlan plan) {
+    NodeShell shell = new NodeShell(paths);
+    LabNode first = plan.nodes().getFirst();
+    String file = "/etc/pve/corosync.conf";
+    String others =
+        shell
+            .command(first, "cat", file)
+            .check()
+            .replaceAll("(?m)^ *token(_coefficient)?:.*\n", "");
+    String text =
+        Pattern.compile("config_version: ([0-9]+)")
+            .matcher(others)
+            .replaceFirst(
+                version ->
+                    "config_version: %d\n  token: %d\n  token_coefficient: 0"
+                        .formatted(Long.parseLong(version.group(1)) + 1, tokenMs));
+    var written = shell.command(first, "tee", file + ".new").reading(text).check();
+    var placed = shell.command(first, "mv", file + ".new", file).check();
+    for (LabNode node : plan.nodes()) {
+      new Waiting("the new token", paths.logs(node).toString(), Duration.ofSeconds(30))
+          .until(
+              () ->
+                  shell
+                      .command(node, "corosync-cmapctl", "-g", "runtime.config.totem.token")
+                      .run()
+                      .out()
+                      .strip()
+                      .endsWith("= " + tokenMs));
+    }
   }
 
   private void measure(LabPlan plan, List<Phases> all) throws IOException {

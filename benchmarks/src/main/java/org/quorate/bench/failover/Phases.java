@@ -3,6 +3,7 @@ package org.quorate.bench.failover;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.quorate.lab.demo.Recovery;
 
@@ -18,13 +19,20 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
   /** A column of the table, with the time that is aimed at. */
   private record Column(String name, ToLongFunction<Phases> value, String aim) {}
 
-  private static final List<Column> COLUMNS =
-      List.of(
-          new Column("membership changed", Phases::membershipMs, "Corosync's: 2.46 s"),
-          new Column("proven off", Phases::proofMs, "0.35 s"),
-          new Column("QEMU started", Phases::startMs, "0.15 s"),
-          new Column("restart called, in all", Phases::restartMs, "3.0 s, at most 4.0 s"),
-          new Column("guest alive, in all", Phases::aliveMs, ""));
+  /** What is aimed at in all, by the token that was asked for. */
+  private static final Map<Integer, String> AIMS = Map.of(0, "3.0 s, at most 4.0 s", 500, "1.6 s");
+
+  private static List<Column> columns(int tokenMs) {
+    return List.of(
+        new Column(
+            "membership changed",
+            Phases::membershipMs,
+            tokenMs == 0 ? "Corosync's: 2.46 s" : "Corosync's"),
+        new Column("proven off", Phases::proofMs, "0.35 s"),
+        new Column("QEMU started", Phases::startMs, "0.15 s"),
+        new Column("restart called, in all", Phases::restartMs, AIMS.getOrDefault(tokenMs, "")),
+        new Column("guest alive, in all", Phases::aliveMs, ""));
+  }
 
   static Phases of(Recovery recovery) {
     return new Phases(
@@ -43,7 +51,7 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
   }
 
   /** The median, fastest and slowest of each phase, a line each. */
-  static List<String> table(List<Phases> all) {
+  static List<String> table(List<Phases> all, int tokenMs) {
     List<String> lines = new ArrayList<>();
     lines.add(
         String.format(
@@ -54,7 +62,7 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
             "fastest",
             "slowest",
             all.size()));
-    for (Column column : COLUMNS) {
+    for (Column column : columns(tokenMs)) {
       long[] sorted = all.stream().mapToLong(column.value()).sorted().toArray();
       lines.add(
           String.format(
