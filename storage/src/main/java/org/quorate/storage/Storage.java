@@ -111,6 +111,11 @@ public interface Storage {
   /** The states that the volume can go back to; empty when it can have none. */
   Optional<VolumeSnapshots> snapshots(VolumeId disk) throws IOException;
 
+  /** What the storage knows of the changes to a volume; empty when it keeps no account. */
+  default Optional<VolumeChanges> changes(VolumeId disk) {
+    return Optional.empty();
+  }
+
   /** How full it is. */
   Space space() throws IOException;
 

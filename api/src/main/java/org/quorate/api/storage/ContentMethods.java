@@ -109,7 +109,7 @@ final class ContentMethods implements MethodSet {
         }
       }
     }
-    if (storage.isDirectory()) {
+    if (storages.hasFiles(storage)) {
       for (Content content : Content.values()) {
         boolean wanted = kind.map(content.word()::equals).orElse(true);
         if (wanted && storage.content().contains(content.word())) {

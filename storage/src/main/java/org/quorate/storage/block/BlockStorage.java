@@ -16,6 +16,7 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.ceph.CephClient;
@@ -149,6 +150,11 @@ public final class BlockStorage implements Storage {
   @Override
   public Optional<VolumeSnapshots> snapshots(VolumeId disk) {
     return pool.snapshots(name(disk));
+  }
+
+  @Override
+  public Optional<VolumeChanges> changes(VolumeId disk) {
+    return pool.changes(name(disk));
   }
 
   @Override

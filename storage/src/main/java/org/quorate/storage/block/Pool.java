@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Storage;
+import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeSnapshots;
 
 /** What block devices are cut from. */
@@ -38,6 +39,11 @@ interface Pool {
 
   /** As {@link Storage#snapshots}. */
   Optional<VolumeSnapshots> snapshots(String name);
+
+  /** As {@link Storage#changes}. */
+  default Optional<VolumeChanges> changes(String name) {
+    return Optional.empty();
+  }
 
   /** Whether volumes can begin as another one without a copy. */
   boolean clones();

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Storage;
+import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeSnapshots;
 
 /** ZFS volumes right below a pool or dataset. */
@@ -96,6 +97,11 @@ final class ZfsPool implements Pool {
   @Override
   public Optional<VolumeSnapshots> snapshots(String name) {
     return Optional.of(snapshotsOf(name));
+  }
+
+  @Override
+  public Optional<VolumeChanges> changes(String name) {
+    return Optional.of(new ZfsChanges(programs, dataset + "/" + name));
   }
 
   private ZfsSnapshots snapshotsOf(String name) {

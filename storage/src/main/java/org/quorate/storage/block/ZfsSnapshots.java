@@ -69,6 +69,10 @@ final class ZfsSnapshots implements VolumeSnapshots {
 
   @Override
   public void rollback(String name) throws IOException {
+    ZfsChanges changes = new ZfsChanges(programs, volume);
+    for (String mark : changes.marks()) { // ZFS goes back past no bookmark
+      changes.forget(mark);
+    }
     programs.run(List.of("zfs", "rollback", volume + "@" + name));
   }
 }

@@ -242,7 +242,7 @@ public final class DirectoryStorage implements Storage {
   @Override
   public Optional<VolumeSnapshots> snapshots(VolumeId disk) {
     return switch (DirectoryLayout.format(disk)) {
-      case QCOW2 -> Optional.of(new QcowSnapshots(path(disk)));
+      case QCOW2 -> Optional.of(new QcowSnapshots(address(disk)));
       case RAW -> {
         Optional<Subvolume> own = subvolume(disk);
         if (own.isPresent()) {

@@ -1,7 +1,6 @@
 package org.quorate.storage.directory;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,16 +11,19 @@ import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
 
 /** Snapshots inside a qcow2 file. */
-final class QcowSnapshots implements VolumeSnapshots {
+public final class QcowSnapshots implements VolumeSnapshots {
   /** They are metadata only; of a large disk on a slow storage that takes seconds. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   private static final Pattern BITMAP =
       Pattern.compile("\"name\": \"((?:replica|rest)-[0-9a-f-]+)\",\\s*\"granularity\"");
 
-  private final Path file;
+  private final String file;
 
-  QcowSnapshots(Path file) {
+  /**
+   * @param file as qemu-img finds it
+   */
+  public QcowSnapshots(String file) {
     this.file = file;
   }
 
@@ -60,19 +62,17 @@ final class QcowSnapshots implements VolumeSnapshots {
 
   /** QEMU goes back only without the marks of what changed since a replica's moment. */
   private void forgetChanges() throws IOException {
-    String info =
-        succeed(List.of("qemu-img", "info", "-f", "qcow2", "--output=json", file.toString()));
+    String info = succeed(List.of("qemu-img", "info", "-f", "qcow2", "--output=json", file));
     Matcher bitmap = BITMAP.matcher(info);
     while (bitmap.find()) {
-      var done =
-          succeed(List.of("qemu-img", "bitmap", "--remove", file.toString(), bitmap.group(1)));
+      var done = succeed(List.of("qemu-img", "bitmap", "--remove", file, bitmap.group(1)));
     }
   }
 
   private String run(String... action) throws IOException {
     List<String> argv = new ArrayList<>(List.of("qemu-img", "snapshot"));
     argv.addAll(List.of(action));
-    argv.add(file.toString());
+    argv.add(file);
     return succeed(argv);
   }
 

@@ -19,6 +19,7 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.BlockStorage;
@@ -28,6 +29,7 @@ import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.DirectoryStorage;
 import org.quorate.storage.iscsi.IscsiStorage;
 import org.quorate.storage.mount.Mounts;
+import org.quorate.storage.nfs.NfsStorage;
 
 /**
  * The storages as this node sees them. storage.cfg is read anew at every call, so that a change
@@ -161,6 +163,11 @@ public final class Storages {
     return storage(disk.storage()).snapshots(disk);
   }
 
+  /** As {@link Storage#changes}. */
+  public Optional<VolumeChanges> changes(VolumeId disk) throws IOException {
+    return storage(disk.storage()).changes(disk);
+  }
+
   /** Whether disks there can be linked clones. */
   public boolean links(StorageId storage) throws IOException {
     return storage(storage).links();
@@ -202,6 +209,11 @@ public final class Storages {
     return storage(storage).list();
   }
 
+  /** Whether this node has its directory, in which more than disks can lie. */
+  public boolean hasFiles(StorageDefinition definition) throws IOException {
+    return definition.isDirectory() && !NfsStorage.isNeeded(definition);
+  }
+
   /**
    * What the storage holds beside disks.
    *
@@ -209,9 +221,14 @@ public final class Storages {
    */
   public DirectoryFiles files(StorageId storage) throws IOException {
     StorageDefinition definition = definition(storage);
-    if (!definition.isDirectory()) {
+    if (!hasFiles(definition)) {
       throw new InvalidInput(
-          "storage '" + storage + "' of type '" + definition.type() + "' holds only disks");
+          "storage '"
+              + storage
+              + "' of type '"
+              + definition.type()
+              + "' holds only disks"
+              + (definition.isDirectory() ? " for a node whose kernel cannot mount it" : ""));
     }
     mounts.require(definition);
     return new DirectoryFiles(definition);
@@ -226,7 +243,7 @@ public final class Storages {
     if (definition.refusal(node).isPresent()) {
       return;
     }
-    if (definition.isDirectory()) {
+    if (hasFiles(definition)) {
       mounts.require(definition);
       boolean makes =
           definition.option("create-base-path").or(() -> definition.option("mkdir")).stream()
@@ -297,6 +314,9 @@ public final class Storages {
   }
 
   private Storage storage(StorageDefinition definition) throws IOException {
+    if (NfsStorage.isNeeded(definition)) {
+      return new NfsStorage(definition);
+    }
     if (definition.isDirectory()) {
       mounts.require(definition);
       return new DirectoryStorage(definition);

@@ -36,8 +36,13 @@ public final class Whole {
 
   /** Does the work on a thread of its own, which nobody interrupts, and waits for its end. */
   public static <T> T get(Work<T> work) throws IOException {
+    return get(Thread.ofVirtual(), work);
+  }
+
+  /** The same on a thread of that kind. */
+  public static <T> T get(Thread.Builder kind, Work<T> work) throws IOException {
     FutureTask<T> task = new FutureTask<>(work::run);
-    Thread.ofVirtual().name(Thread.currentThread().getName()).start(task);
+    kind.name(Thread.currentThread().getName()).start(task);
     boolean interrupted = false;
     try {
       while (true) {

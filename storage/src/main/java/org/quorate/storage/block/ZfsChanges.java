@@ -1,0 +1,116 @@
+package org.quorate.storage.block;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.Quoted;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.VolumeChanges;
+
+/**
+ * The changes of a ZFS volume: a moment is a snapshot's bookmark, and what changed since is what an
+ * incremental stream would carry (zfs-bookmark(8), zfs-send(8), zstream(8)).
+ *
+ * @param volume with its dataset
+ */
+record ZfsChanges(Programs programs, String volume) implements VolumeChanges {
+  /** Tells these bookmarks from those of other programs. */
+  private static final String OURS = "#quorate.";
+
+  /** The snapshot that is needed for a moment; none of a user's has a dot. */
+  private static final String NOW = "replica.now";
+
+  /** A record of object 1, which is a volume's content; a length of -1 means all the rest. */
+  private static final Pattern RANGE =
+      Pattern.compile(
+          "(?:WRITE|FREE) object = 1 .*?offset = ([0-9]{1,18}) (?:logical_size|length) = (-1|[0-9]{1,18})(?: .*)?");
+
+  @Override
+  public List<String> marks() throws IOException {
+    return programs
+        .run(List.of("zfs", "list", "-H", "-d", "1", "-t", "bookmark", "-o", "name", volume))
+        .lines()
+        .filter(name -> name.startsWith(volume + OURS))
+        .map(name -> name.substring((volume + OURS).length()))
+        .toList();
+  }
+
+  private ZfsSnapshots snapshot() throws IOException {
+    ZfsSnapshots snapshots = new ZfsSnapshots(programs, volume);
+    if (snapshots.has(NOW)) { // of a daemon that died
+      snapshots.delete(NOW);
+    }
+    snapshots.take(NOW);
+    return snapshots;
+  }
+
+  @Override
+  public void mark(String name) throws IOException {
+    ZfsSnapshots snapshots = snapshot();
+    try {
+      programs.run(List.of("zfs", "bookmark", volume + "@" + NOW, volume + OURS + name));
+    } finally {
+      snapshots.delete(NOW);
+    }
+  }
+
+  @Override
+  public void forget(String name) throws IOException {
+    programs.run(List.of("zfs", "destroy", volume + OURS + name));
+  }
+
+  @Override
+  public BitSet since(String name, DiskSize size) throws IOException, InterruptedException {
+    ZfsSnapshots snapshots = snapshot();
+    List<Process> pipeline = List.of();
+    try {
+      pipeline =
+          ProcessBuilder.startPipeline(
+              List.of(
+                  new ProcessBuilder("zfs", "send", "-i", volume + OURS + name, volume + "@" + NOW)
+                      .redirectError(ProcessBuilder.Redirect.DISCARD),
+                  new ProcessBuilder("zstream", "dump", "-v").redirectErrorStream(true)));
+      BitSet parts = parts(pipeline.getLast().inputReader(UTF_8), size);
+      if (pipeline.getFirst().waitFor() != 0) {
+        throw new IOException("zfs send failed");
+      }
+      return parts;
+    } finally {
+      pipeline.forEach(program -> program.destroyForcibly().onExit().join());
+      snapshots.delete(NOW);
+    }
+  }
+
+  /**
+   * Reads what {@code zstream dump -v} prints.
+   *
+   * @throws IOException when it is not whole, or a record of the content is not understood
+   */
+  static BitSet parts(BufferedReader dump, DiskSize size) throws IOException {
+    BitSet parts = new BitSet();
+    boolean whole = false;
+    for (String line = dump.readLine(); line != null; line = dump.readLine()) {
+      Matcher range = RANGE.matcher(line);
+      if (range.matches()) {
+        long from = Long.parseLong(range.group(1));
+        long length = Long.parseLong(range.group(2));
+        long to = length < 0 ? size.bytes() : Math.min(size.bytes(), from + length);
+        if (from < to) {
+          parts.set((int) (from / PART_BYTES), (int) Math.ceilDiv(to, PART_BYTES));
+        }
+      } else if (line.matches("(WRITE\\w*|FREE|REDACT) (?!object = 2 ).*")) { // 2 holds its size
+        throw new IOException("zstream tells of '" + Quoted.of(line) + "'");
+      }
+      whole |= line.startsWith("END checksum");
+    }
+    if (!whole) {
+      throw new IOException("ZFS did not tell of all changes");
+    }
+    return parts;
+  }
+}

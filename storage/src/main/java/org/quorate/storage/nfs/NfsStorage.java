@@ -1,0 +1,292 @@
+package org.quorate.storage.nfs;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.Content;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.QcowHeader;
+import org.quorate.storage.Storage;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeSnapshots;
+import org.quorate.storage.block.Programs;
+import org.quorate.storage.directory.QcowSnapshots;
+
+/**
+ * The disks of an {@code nfs} storage that is not mounted: QEMU opens them itself. They are the
+ * same files that other nodes have mounted, and a name is taken as there, by creating its file.
+ */
+public final class NfsStorage implements Storage {
+  /** Names tried when other nodes keep taking them first. */
+  private static final int ALLOCATE_ATTEMPTS = 100;
+
+  /** Both become part of a URL, in which other marks have a meaning. */
+  private static final Pattern PLACE = Pattern.compile("[\\w.-]+:/[\\w./+-]*");
+
+  private final StorageId id;
+  private final String server;
+  private final String directory;
+  private final DirectoryLayout layout;
+
+  public NfsStorage(StorageDefinition definition) {
+    id = definition.id();
+    server = definition.needed("server");
+    directory = definition.needed("export");
+    layout = DirectoryLayout.with(definition.option("content-dirs").orElse(""));
+    if (!PLACE.matcher(server + ":" + directory).matches()) {
+      throw unmounted("such a server or export");
+    }
+  }
+
+  /** Whether this host's kernel has no NFS, built in or as a module, and libnfs can stand in. */
+  public static boolean isNeeded(StorageDefinition definition) throws IOException {
+    return definition.type().equals("nfs")
+        && !Files.readString(Path.of("/proc/filesystems")).contains("\tnfs\n")
+        && !Files.exists(Path.of("/lib/modules", System.getProperty("os.version"), "kernel/fs/nfs"))
+        && Libnfs.isInstalled();
+  }
+
+  private InvalidInput unmounted(String what) {
+    return new InvalidInput(
+        "storage '"
+            + id
+            + "' has to be mounted for "
+            + what
+            + ", which this node's kernel cannot do: use one with NFS");
+  }
+
+  private <T> T there(NfsExport.Work<T> work) throws IOException {
+    return NfsExport.with(server, directory, work);
+  }
+
+  @Override
+  public Path path(VolumeId volume) {
+    throw unmounted("this use of '" + volume + "'");
+  }
+
+  @Override
+  public String address(VolumeId volume) {
+    return "nfs://" + server + Path.of(directory, layout.path(volume));
+  }
+
+  @Override
+  public void activate(VolumeId volume) throws IOException {
+    if (existing(volume).format() == DiskFormat.QCOW2) {
+      there(export -> header(export, volume))
+          .orElseThrow(() -> new IOException("'" + volume + "' is not a qcow2 file"))
+          .requireAlone("'" + volume + "'");
+    }
+  }
+
+  private Optional<QcowHeader> header(NfsExport export, VolumeId volume) throws IOException {
+    return QcowHeader.parse(export.head(layout.path(volume), QcowHeader.LENGTH));
+  }
+
+  private Volume existing(VolumeId volume) throws IOException {
+    return find(volume).orElseThrow(() -> new IOException("'" + volume + "' does not exist"));
+  }
+
+  @Override
+  public Optional<Volume> find(VolumeId volume) throws IOException {
+    return there(export -> find(export, volume));
+  }
+
+  private Optional<Volume> find(NfsExport export, VolumeId volume) throws IOException {
+    DiskFormat format = DirectoryLayout.format(volume);
+    try {
+      long bytes =
+          switch (format) {
+            case RAW -> export.size(layout.path(volume));
+            case QCOW2 -> header(export, volume).map(QcowHeader::virtualBytes).orElse(0L);
+          };
+      return Optional.of(new Volume(volume, format, new DiskSize(bytes)));
+    } catch (NoSuchFileException absent) {
+      return Optional.empty();
+    }
+  }
+
+  private String images() {
+    return layout.directory(Content.IMAGES);
+  }
+
+  @Override
+  public List<Volume> list() throws IOException {
+    return there(
+        export -> {
+          List<Volume> volumes = new ArrayList<>();
+          for (String guest : export.names(images())) {
+            for (String file : export.names(images() + "/" + guest)) {
+              Optional<String> name = DirectoryLayout.imageName(guest, file);
+              if (name.isPresent()) {
+                find(export, new VolumeId(id, name.get())).ifPresent(volumes::add);
+              }
+            }
+          }
+          return volumes;
+        });
+  }
+
+  /** Other nodes may have made some; whose they are is not read here, so each counts. */
+  @Override
+  public List<Volume> clones(VolumeId base) throws IOException {
+    List<Volume> all = list();
+    return there(
+        export -> {
+          List<Volume> linked = new ArrayList<>();
+          for (Volume volume : all) {
+            if (volume.format() == DiskFormat.QCOW2
+                && header(export, volume.id()).filter(QcowHeader::backed).isPresent()) {
+              linked.add(volume);
+            }
+          }
+          return linked;
+        });
+  }
+
+  private VolumeId named(VmId vmid, String name, DiskFormat format) {
+    return new VolumeId(id, vmid + "/" + name + "." + format.word());
+  }
+
+  private VolumeId takeNext(NfsExport export, VmId vmid, DiskFormat format) throws IOException {
+    for (int attempt = 1; true; attempt++) {
+      int number = DirectoryLayout.nextDisk(vmid, export.names(images() + "/" + vmid));
+      VolumeId volume = named(vmid, "vm-" + vmid + "-disk-" + number, format);
+      try {
+        export.create(layout.path(volume));
+        return volume;
+      } catch (FileAlreadyExistsException taken) {
+        if (attempt == ALLOCATE_ATTEMPTS) {
+          throw taken;
+        }
+      }
+    }
+  }
+
+  @Override
+  public Volume allocate(VmId vmid, DiskFormat format, DiskSize size) throws IOException {
+    return filled(there(export -> takeNext(export, vmid, format)), size);
+  }
+
+  @Override
+  public Volume create(VmId vmid, String name, DiskFormat format, DiskSize size)
+      throws IOException {
+    VolumeId volume = named(vmid, name, format);
+    return filled(
+        there(
+            export -> {
+              if (export.names(images() + "/" + vmid).stream()
+                  .anyMatch(file -> file.startsWith(name + "."))) {
+                throw new FileAlreadyExistsException(volume.toString());
+              }
+              export.create(layout.path(volume));
+              return volume;
+            }),
+        size);
+  }
+
+  private Volume filled(VolumeId volume, DiskSize size) throws IOException {
+    try {
+      return sized("create", volume, size);
+    } catch (IOException failed) {
+      free(volume);
+      throw failed;
+    }
+  }
+
+  private Volume sized(String how, VolumeId volume, DiskSize size) throws IOException {
+    DiskFormat format = DirectoryLayout.format(volume);
+    Programs.REAL.run(
+        List.of("qemu-img", how, "-q", "-f", format.word(), address(volume), "" + size.bytes()));
+    return new Volume(volume, format, size);
+  }
+
+  @Override
+  public Volume seed(VmId vmid, DiskFormat format, DiskSize size) throws IOException {
+    String name = "vm-" + vmid + "-cloudinit";
+    Optional<Volume> there = find(named(vmid, name, format));
+    return there.isPresent() ? there.get() : create(vmid, name, format, size);
+  }
+
+  @Override
+  public Volume grow(VolumeId volume, DiskSize size, boolean inUse) throws IOException {
+    Volume now = existing(volume);
+    if (size.compareTo(now.size()) <= 0) {
+      return now;
+    }
+    return inUse ? new Volume(volume, now.format(), size) : sized("resize", volume, size);
+  }
+
+  @Override
+  public void free(VolumeId volume) throws IOException {
+    if (volume.owner().isEmpty()) {
+      throw new InvalidInput("volume '" + volume + "' is not a guest's disk");
+    }
+    there(
+        export -> {
+          export.remove(layout.path(volume));
+          return volume;
+        });
+  }
+
+  @Override
+  public boolean links() {
+    return false;
+  }
+
+  @Override
+  public Volume link(VolumeId base, VmId vmid) {
+    throw unmounted("linked clones");
+  }
+
+  @Override
+  public Volume renamed(VolumeId from, VolumeId to) throws IOException {
+    return existing(
+        there(
+            export -> {
+              if (!from.equals(to) && find(export, from).isPresent()) {
+                if (find(export, to).isPresent()) {
+                  throw new FileAlreadyExistsException(to.toString());
+                }
+                export.rename(layout.path(from), layout.path(to));
+              }
+              return to;
+            }));
+  }
+
+  @Override
+  public Volume give(VolumeId disk, VmId to) throws IOException {
+    DiskFormat format = existing(disk).format();
+    return existing(
+        there(
+            export -> {
+              VolumeId given = takeNext(export, to, format);
+              export.rename(layout.path(disk), layout.path(given));
+              return given;
+            }));
+  }
+
+  @Override
+  public Optional<VolumeSnapshots> snapshots(VolumeId disk) {
+    return DirectoryLayout.format(disk) == DiskFormat.QCOW2
+        ? Optional.of(new QcowSnapshots(address(disk)))
+        : Optional.empty();
+  }
+
+  @Override
+  public Space space() throws IOException {
+    return there(NfsExport::space);
+  }
+}
