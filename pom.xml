@@ -52,9 +52,11 @@
     <lint.main>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:EqualsGetClass:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:HidingField:ERROR -Xep:IntLongMath:ERROR -Xep:ListRemoveAmbiguous:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:NarrowCalculation:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:StreamResourceLeak:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:UnsynchronizedOverridesSynchronized:ERROR -Xep:WaitNotInLoop:ERROR</lint.main>
     <lint.test>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</lint.test>
     <!-- What a test JVM needs: native access for the FFM API; the agents' own warning is noise. -->
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xss4m</test.jvm.args>
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xss4m -XX:+UseTransparentHugePages -XX:-UsePerfData</test.jvm.args>
     <!-- Most modules' tests take seconds: optimizing them costs more than it brings. -->
     <test.jvm.speed>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.speed>
+    <!-- For those that need it: only what runs twenty times as often as the JVM would wait for. -->
+    <test.jvm.hot>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000 -XX:+UseSerialGC</test.jvm.hot>
     <test.jvms>1</test.jvms>
     <!-- Jazzer's instrumentation, wanted only while it searches (bin/fuzz). -->
     <fuzz.hooks>false</fuzz.hooks>
@@ -172,6 +174,8 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+            <!-- Else the JVM makes code for each '+' of texts when it first comes there: in a recovery, all of them. -->
+            <arg>-XDstringConcat=inline</arg>
             <arg>${lint.main}</arg>
             <!-- A compiler lives for seconds: optimizing it costs more than it brings (half of all processor time). -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
@@ -210,6 +214,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-XDstringConcat=inline</arg>
                   <arg>${lint.test}</arg>
                   <arg>-J-XX:TieredStopAtLevel=1</arg>
                   <arg>-J-XX:+UseSerialGC</arg>

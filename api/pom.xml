@@ -13,9 +13,7 @@
   <description>One table of methods: REST, tickets, tasks, local socket</description>
   <properties>
     <!-- Only the optimizing compiler makes keys in a bearable time. -->
-    <test.jvm.speed>-XX:+UseSerialGC</test.jvm.speed>
-    <!-- They are the last that run, and would leave a processor idle. -->
-    <test.jvms>2</test.jvms>
+    <test.jvm.speed>${test.jvm.hot}</test.jvm.speed>
   </properties>
   <dependencies>
     <dependency>
