@@ -66,6 +66,7 @@ class ArchitectureTest {
           "org.quorate.fencing.lease",
           "org.quorate.fencing.ledger",
           "org.quorate.guest.bulk",
+          "org.quorate.guest.diskmove",
           "org.quorate.guest.hotplug",
           "org.quorate.guest.migration",
           "org.quorate.guest.replication",

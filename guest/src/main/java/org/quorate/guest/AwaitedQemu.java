@@ -3,11 +3,14 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.files.Marks.Mark;
 import org.quorate.guest.migration.files.Marks.Phase;
 import org.quorate.guest.migration.nodes.Target.Resumption;
@@ -36,6 +39,9 @@ final class AwaitedQemu {
   private final ArrivingDisks disks;
   private final BiConsumer<VmId, QemuProcess> arrived;
 
+  /** Those that come with post-copy; from their QEMU's start until they run. */
+  private final Set<VmId> followed = ConcurrentHashMap.newKeySet();
+
   /**
    * @param arrived told of each guest that runs now
    */
@@ -43,6 +49,15 @@ final class AwaitedQemu {
     this.at = at;
     this.disks = disks;
     this.arrived = arrived;
+  }
+
+  /** Its QEMU waits for such a stream. */
+  void expect(VmId vmid, StreamOptions options) {
+    if (options.postCopy()) {
+      followed.add(vmid);
+    } else {
+      followed.remove(vmid);
+    }
   }
 
   /** A QEMU that waits for an earlier migration is in the way of the next one. */
@@ -131,6 +146,7 @@ final class AwaitedQemu {
     QemuProcess process =
         at.process(vmid).orElseThrow(() -> new IOException("the QEMU of VM " + vmid + " ended"));
     ReceivingQemu qemu = new ReceivingQemu(qmp);
+    at.replicas().takeOver(vmid); // its changes are marked from the first one on
     at.marks().writeIncoming(vmid, mark.in(Phase.TRIED));
     qemu.closeDisks();
     try {
@@ -162,14 +178,22 @@ final class AwaitedQemu {
     } catch (IOException quiet) { // refused, or no answer in time: the guest runs all the same
       log.info("VM {} is not announced: {}", vmid, quiet.getMessage());
     }
-    Thread.ofVirtual().name("unlock-" + vmid).start(() -> unlock(vmid));
+    Thread.ofVirtual()
+        .name("unlock-" + vmid)
+        .start(
+            () -> {
+              if (followed.remove(vmid)) {
+                new FollowingMemory(at, vmid).awaitArrival(process);
+              }
+              unlock(vmid);
+            });
   }
 
   /** The guest is this node's: its disks get their names, and its configuration is unlocked. */
   void unlockNow(VmId vmid) throws IOException {
     Optional<VmConfig> here = at.store().read(vmid);
     if (at.marks().outgoing(vmid).isEmpty()
-        && here.flatMap(c -> c.get("lock")).filter(MigrationSource.LOCK::equals).isPresent()) {
+        && here.filter(MigrationSource::hasLocked).isPresent()) {
       VmConfig settled = disks.settle(vmid, here.get());
       at.store().write(vmid, settled.without("lock"));
       disks.forget(vmid);

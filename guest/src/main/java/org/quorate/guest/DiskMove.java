@@ -8,20 +8,22 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.diskmove.Switchover;
+import org.quorate.guest.diskmove.Switchover.Outcome;
 import org.quorate.guest.qemu.BlockNode;
 import org.quorate.guest.qemu.Image;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
-import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.Whole;
 
 /**
- * A disk that moves to another volume while its guest runs. From the moment at which both are equal
- * QEMU writes to both before it tells the guest, so that neither ever lacks a block, whatever ends
- * between the copy and the switch.
+ * A disk that moves to another volume while its guest runs: carries out {@link Switchover}. QEMU
+ * 7.2 dies when a mirror that passes writes on begins or is broken off while one is under way, so
+ * the guest stands still for these moments.
  */
 final class DiskMove {
   private static final String JOB = "move-";
@@ -29,29 +31,28 @@ final class DiskMove {
   private final Workplace at;
   private final VmId vmid;
   private final Drive drive;
-  private final Volume old;
   private final Progress progress;
   private final Blocks blocks;
   private final String job;
   private final String fresh;
 
-  DiskMove(Workplace at, VmId vmid, Drive drive, Volume old, Progress progress) {
+  /** The first reason why the disk does not move; empty while there is none. */
+  private String reason = "";
+
+  DiskMove(Workplace at, VmId vmid, Drive drive, Progress progress) {
     // A name of its own each time: the old node is there until the new one is in use.
     this(
         at,
         vmid,
         drive,
-        old,
         progress,
         "drive-" + drive.key() + "-" + Long.toString(System.nanoTime(), Character.MAX_RADIX));
   }
 
-  private DiskMove(
-      Workplace at, VmId vmid, Drive drive, Volume old, Progress progress, String fresh) {
+  private DiskMove(Workplace at, VmId vmid, Drive drive, Progress progress, String fresh) {
     this.at = at;
     this.vmid = vmid;
     this.drive = drive;
-    this.old = old;
     this.progress = progress;
     blocks = at.blocks(vmid);
     job = JOB + drive.key();
@@ -64,7 +65,11 @@ final class DiskMove {
    * @param bytesPerSecond at most; 0 for no limit
    */
   Volume copy(
-      StorageId target, Optional<DiskFormat> format, long bytesPerSecond, NewDisks allocated)
+      Volume old,
+      StorageId target,
+      Optional<DiskFormat> format,
+      long bytesPerSecond,
+      NewDisks allocated)
       throws IOException, InterruptedException {
     requireKept(drive, "move it");
     DiskFormat wanted =
@@ -83,10 +88,14 @@ final class DiskMove {
     mirror.put("sync", "full");
     mirror.put("speed", bytesPerSecond);
     mirror.put("copy-mode", "write-blocking");
+    mirror.put("on-source-error", "stop"); // it ends by giveUp alone
+    mirror.put("on-target-error", "stop");
     boolean equal = false;
     try {
       blocks.add(BlockNode.of(drive, image, fresh));
-      blocks.run(job, "blockdev-mirror", mirror, DiskCopy.percent(drive.key(), progress));
+      blocks.whileStill(() -> blocks.start(job, "blockdev-mirror", mirror));
+      blocks.await(job, DiskCopy.percent(drive.key(), progress));
+      progress.line(drive.key() + ": both volumes are alike");
       equal = true;
       return made;
     } finally {
@@ -103,80 +112,149 @@ final class DiskMove {
     }
   }
 
+  /** Why it did not end with {@link Switchover#MOVED}. */
+  String reason() {
+    return reason;
+  }
+
   /**
-   * Has the guest use the new volume alone.
+   * Goes on until it is over, also when the task is stopped.
    *
-   * @throws IOException when it surely goes on with the old one
+   * @param moved the configuration with the copy
+   * @param stayed the one with the old volume
    */
-  void use() throws IOException, InterruptedException {
-    String before = blocks.top(drive.key()).orElse("");
-    try {
-      blocks.complete(job);
-    } catch (IOException unknown) {
-      if (at.process(vmid).isEmpty()) {
-        return; // it ended with both alike
-      }
-      if (blocks.top(drive.key()).filter(fresh::equals).isEmpty()) {
-        giveUp();
-        throw unknown;
+  Switchover run(Switchover from, VmConfig moved, Whole.Work<VmConfig> stayed) {
+    Switchover stage = from;
+    while (!stage.over()) {
+      Switchover now = stage;
+      try {
+        stage = now.after(Whole.get(() -> carryOut(now, moved, stayed)));
+      } catch (IOException unknown) {
+        failed(String.valueOf(unknown.getMessage()));
+        stage = now.after(Outcome.UNKNOWN);
       }
     }
+    return stage;
+  }
+
+  private void failed(String why) {
+    reason = reason.isEmpty() ? why : reason;
+  }
+
+  private Outcome carryOut(Switchover stage, VmConfig moved, Whole.Work<VmConfig> stayed)
+      throws IOException, InterruptedException {
+    switch (stage) {
+      case NAME -> at.store().write(vmid, moved);
+      case SWITCH -> {
+        return use();
+      }
+      case RESTORE -> at.store().conclude(vmid, stayed.run());
+      case GIVE_UP -> giveUp();
+      case MOVED, STAYED, LATER -> throw new IllegalStateException("it is over");
+    }
+    return Outcome.DONE;
+  }
+
+  /** Has the guest use the new volume alone. */
+  private Outcome use() throws IOException, InterruptedException {
+    if (at.process(vmid).isEmpty()) {
+      failed("the VM ended during the move");
+      return Outcome.FAILED; // a QEMU that was killed may not have written all of the copy
+    }
+    String before = blocks.top(drive.key()).orElse("");
+    String error = blocks.complete(job);
+    if (blocks.top(drive.key()).filter(fresh::equals).isEmpty()) {
+      failed(error);
+      return Outcome.FAILED;
+    }
     try {
+      blocks.cancel(job);
       blocks.remove(before);
     } catch (IOException kept) {
       progress.line(drive.key() + ": QEMU keeps the old volume open: " + kept.getMessage());
     }
+    return Outcome.DONE;
   }
 
-  /** Ends the copy; the guest never noticed it. */
-  void giveUp() throws IOException {
+  /** Ends the copy. */
+  private void giveUp() throws IOException {
     if (at.process(vmid).isPresent()) {
       Whole.run(
           () -> {
-            blocks.cancel(job);
+            blocks.whileStill(() -> blocks.cancel(job));
             blocks.remove(fresh);
           });
     }
   }
 
   /**
-   * Ends the moves of a daemon that died: the guest uses the volume that its configuration names,
-   * and a copy that it does not name is freed. Call with the guest's lock held.
+   * Ends the moves that a daemon left: the guest uses the volume that its configuration names, and
+   * a copy that it does not name is freed. Call with the guest's lock held.
    *
    * @param told hears what became of each disk
+   * @throws IOException when one has to wait
    */
   static void endLeftOver(Workplace at, VmId vmid, Consumer<String> told)
       throws IOException, InterruptedException {
     Blocks blocks = at.blocks(vmid);
     Set<String> jobs = blocks.jobs();
     for (Drive drive : Drive.seen(at.config(vmid).values())) {
-      Optional<VolumeId> named = drive.volume();
-      if (named.isEmpty() || !jobs.contains(JOB + drive.key())) {
-        continue;
-      }
-      String used = blocks.top(drive.key()).orElse("");
-      String copy =
-          blocks.nodes().stream()
-              .filter(node -> node.startsWith("drive-" + drive.key()) && !node.equals(used))
-              .findFirst()
-              .orElse(used);
-      String file = blocks.file(copy);
-      Volume old = new Volume(named.get(), DiskFormat.RAW, new DiskSize(0));
-      DiskMove move = new DiskMove(at, vmid, drive, old, Progress.SILENT, copy);
-      if (Image.isShownAs(at.storages().address(named.get()), file)) {
-        move.use();
-        told.accept(drive.key() + " is on '" + named.get() + "': its move is done");
-        continue;
-      }
-      move.giveUp();
-      told.accept(drive.key() + " stays on '" + named.get() + "': its move is given up");
-      for (VolumeId volume : at.storages().of(vmid)) {
-        boolean unnamed =
-            GuestDisks.owned(vmid, at.config(vmid)).stream().noneMatch(volume::isSameAs);
-        if (unnamed && Image.isShownAs(at.storages().address(volume), file)) {
-          at.storages().free(volume);
-        }
+      if (drive.volume().isPresent() && jobs.contains(JOB + drive.key())) {
+        String used = blocks.top(drive.key()).orElse("");
+        String copy =
+            blocks.nodes().stream()
+                .filter(
+                    node -> node.matches("drive-" + drive.key() + "(-.*)?") && !node.equals(used))
+                .findFirst()
+                .orElse(used);
+        told.accept(new DiskMove(at, vmid, drive, Progress.SILENT, copy).takeOver(used));
       }
     }
+  }
+
+  private String takeOver(String used) throws IOException, InterruptedException {
+    VmConfig config = at.config(vmid);
+    VolumeId named = drive.volume().orElseThrow();
+    String file = blocks.file(fresh);
+    boolean namesCopy = Image.isShownAs(at.storages().address(named), file);
+    at.store().write(vmid, config); // without quorum this fails at once, and holds nobody up
+    Switchover end =
+        run(Switchover.takenOver(namesCopy), config, () -> namesCopy ? with(config, used) : config);
+    if (end == Switchover.LATER) {
+      throw new IOException(reason);
+    }
+    if (end == Switchover.MOVED) {
+      return drive.key() + " is on '" + named + "': its move is done";
+    }
+    Set<VolumeId> kept = GuestDisks.owned(vmid, at.config(vmid));
+    for (VolumeId volume : at.storages().of(vmid)) {
+      if (kept.stream().noneMatch(volume::isSameAs)
+          && Image.isShownAs(at.storages().address(volume), file)) {
+        at.storages().free(volume);
+      }
+    }
+    return drive.key() + " stays where it is: its move is given up";
+  }
+
+  /** The configuration in which the drive is the unused volume that a node of QEMU has open. */
+  private VmConfig with(VmConfig config, String node) throws IOException, InterruptedException {
+    String file = blocks.file(node);
+    for (Map.Entry<String, String> option : config.values().entrySet()) {
+      Optional<VolumeId> id =
+          option.getKey().startsWith("unused")
+              ? GuestDisks.volumeOf(option.getValue())
+              : Optional.empty();
+      if (id.isPresent() && Image.isShownAs(at.storages().address(id.get()), file)) {
+        Volume old =
+            at.storages().find(id.get()).orElseThrow(() -> new IOException(file + " is gone"));
+        return Disks.renamed(config.without(option.getKey()), drive.volume().orElseThrow(), old);
+      }
+    }
+    reason =
+        drive.key()
+            + " names a copy that is not whole: set it to the unused disk that was '"
+            + file
+            + "'";
+    throw new IOException(reason);
   }
 }

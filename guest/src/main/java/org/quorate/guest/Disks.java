@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Pending;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.diskmove.Switchover;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.qmp.QmpClient;
@@ -18,7 +19,6 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.process.Whole;
 
 /** What is done with a guest's disks as they are: they grow and move. */
 public final class Disks {
@@ -59,10 +59,13 @@ public final class Disks {
       Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = at.lock(vmid)) {
+      boolean running = at.process(vmid).isPresent();
+      if (running) {
+        DiskMove.endLeftOver(at, vmid, progress::line);
+      }
       VmConfig config = at.config(vmid);
       ConfigChange.requireDigest(config, digest);
       Workplace.requireUnlocked(vmid, config, false);
-      boolean running = at.process(vmid).isPresent();
       Drive drive = drive(vmid, config, key);
       Volume old = existing(key, volume(drive));
       boolean template = config.isTemplate();
@@ -91,9 +94,7 @@ public final class Disks {
       try {
         allocated.replace(delete ? List.of(old.id()) : List.of());
         if (running) {
-          DiskMove move = new DiskMove(at, vmid, drive, old, progress);
-          moveNow(vmid, config, move, old, wish, allocated);
-          done = true;
+          moveNow(vmid, config, new DiskMove(at, vmid, drive, progress), old, wish, allocated);
         } else {
           Volume fresh =
               copies.copy(
@@ -103,9 +104,9 @@ public final class Disks {
             fresh = at.storages().toBase(fresh.id());
           }
           VmConfig moved = renamed(config, old.id(), fresh);
-          at.store().write(vmid, delete ? moved : GuestDisks.withUnused(moved, old.id()));
-          done = true;
+          allocated.name(delete ? moved : GuestDisks.withUnused(moved, old.id()), config);
         }
+        done = true;
       } finally {
         if (!done) {
           allocated.undo();
@@ -128,30 +129,20 @@ public final class Disks {
   private void moveNow(
       VmId vmid, VmConfig config, DiskMove move, Volume old, Wish wish, NewDisks allocated)
       throws IOException, InterruptedException {
-    Volume fresh = move.copy(wish.target(), wish.format(), bytesPerSecond, allocated);
+    Volume fresh = move.copy(old, wish.target(), wish.format(), bytesPerSecond, allocated);
     VmConfig moved = renamed(config, old.id(), fresh);
-    Whole.run(() -> use(vmid, config, move, old, moved));
-    allocated.settle();
+    Switchover end =
+        move.run(Switchover.NAME, GuestDisks.withUnused(moved, old.id()), () -> config);
+    if (end == Switchover.STAYED) {
+      throw new IOException(move.reason());
+    }
+    allocated.mayBeNamed();
+    if (end == Switchover.LATER) {
+      throw new IOException(
+          move.reason() + "; the VM writes to both volumes until this node can end the move");
+    }
     if (wish.delete()) {
       at.store().write(vmid, moved);
-    }
-  }
-
-  private void use(VmId vmid, VmConfig config, DiskMove move, Volume old, VmConfig moved)
-      throws IOException, InterruptedException {
-    boolean used = false;
-    try {
-      at.store().write(vmid, GuestDisks.withUnused(moved, old.id()));
-      move.use();
-      used = true;
-    } finally {
-      if (!used) {
-        try {
-          move.giveUp();
-        } finally {
-          at.store().conclude(vmid, config);
-        }
-      }
     }
   }
 

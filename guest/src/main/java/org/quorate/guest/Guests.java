@@ -116,10 +116,10 @@ public final class Guests {
         .run();
   }
 
-  /** Asking QEMU takes half a second, which the first guest should not wait for. */
+  /** Asking QEMU and the first command line take half a second, which no guest should wait for. */
   private void knowHost() {
     try {
-      var known = at.probe().host();
+      start.launches().rehearse();
     } catch (IOException later) {
       // Whoever needs it asks again, and hears why.
     } catch (InterruptedException ending) {

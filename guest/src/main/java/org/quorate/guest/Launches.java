@@ -1,5 +1,7 @@
 package org.quorate.guest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,10 +25,14 @@ import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
 
 /** How guests are started on this node: their options, disks and devices as they are here. */
 final class Launches {
   private static final Pattern FREE = Pattern.compile("(?m)^MemAvailable:\\s*([0-9]{1,15}) kB");
+
+  private static final String USUAL =
+      "memory: 512\nnet0: virtio=02:00:00:00:00:01\nscsi0: local:100/vm-100-disk-0.raw,size=1G\n";
 
   private final Workplace at;
   private final GuestEdit edit;
@@ -49,6 +55,15 @@ final class Launches {
     SortedMap<String, String> values = new ClusterNames(at, pci).resolved(vmid, named);
     Map<String, Image> images = new GuestImages(at.storages(), locked).of(values);
     return QemuCommand.build(vmid, values, images, host(), at.files(), arriving);
+  }
+
+  /**
+   * Builds a usual guest's command line, and drops it: a node's first start is often a recovery.
+   */
+  void rehearse() throws IOException, InterruptedException {
+    SortedMap<String, String> values = VmConfig.parse(USUAL.getBytes(UTF_8)).values();
+    Map<String, Image> disks = Map.of("scsi0", new Image("/dev/null", DiskFormat.RAW));
+    var unused = QemuCommand.build(new VmId(100), values, disks, host(), at.files());
   }
 
   private Host host() throws IOException, InterruptedException {

@@ -28,8 +28,11 @@ final class LeavingDisks {
   private final ReplicaHandOver replica;
   private final CopiedDisks copied;
 
-  /** Whether the target has a replica; known after {@link #sizes}. */
+  /** Whether the target has a replica; known after {@link #rooms}. */
   private boolean replicated;
+
+  /** The options of those that are freed here in the end; set by {@link #rooms}. */
+  private Set<String> leaving = Set.of();
 
   /** Set once, when the stream was told to go on. */
   private boolean finished;
@@ -50,16 +53,13 @@ final class LeavingDisks {
     blocks = at.blocks(vmid);
   }
 
-  /**
-   * What those need that the target makes room for, by their option; they are remembered until they
-   * are freed here.
-   */
-  SortedMap<String, Room> rooms(Migration migration) throws IOException {
+  /** What those need that the target makes room for, by their option. */
+  SortedMap<String, Room> rooms() throws IOException {
     VmConfig config = at.config(vmid);
     SortedMap<String, Room> rooms = copied.rooms(vmid, config);
     replicated = !rooms.isEmpty() && replica.isPossible();
     if (!replicated) {
-      new LeftDisks(at).note(migration, there, config, rooms.keySet());
+      leaving = rooms.keySet();
       return rooms;
     }
     copied.requireSameNames(vmid, config, there);
@@ -122,6 +122,13 @@ final class LeavingDisks {
     blocks.execute("migrate-continue", Map.of("state", "pre-switchover"));
     finished = true;
     return true;
+  }
+
+  /** Their copies are whole, and the guest is about to be given away. */
+  void note(Migration migration) throws IOException {
+    if (!leaving.isEmpty()) {
+      new LeftDisks(at).note(migration, there, at.config(vmid), leaving);
+    }
   }
 
   /** Frees them: the guest runs on the target with its own. */

@@ -49,6 +49,9 @@ final class LeavingMemory {
   /** How long the guest may stand still by now. */
   private int downtimeMs;
 
+  /** Set once, when post-copy was asked for: QEMU cannot take that back. */
+  private boolean goesOver;
+
   /**
    * @param standsStill told when the guest does and only the last of its memory is on its way
    */
@@ -177,13 +180,18 @@ final class LeavingMemory {
         switch (transfer.sending()) {
           case ACTIVE -> {
             show(transfer, qemu);
+            if (terms.postCopy() && transfer.rounds() > 1 && !goesOver) {
+              progress.line("post-copy: the VM goes over, and the rest of its memory follows");
+              goesOver = true;
+              qemu.startPostCopy();
+            }
             if (silent(qemu)) {
               return new Reply(Answer.SILENT, "node '" + there + "' does not answer any more");
             }
           }
           case COMPLETED -> {
             progress.line(transfer.summary());
-            progress.line("migration status: completed");
+            progress.line("migration status: " + transfer.status());
             return Reply.of(Answer.DONE);
           }
           case NONE, FAILED, ENDED -> {
@@ -234,7 +242,9 @@ final class LeavingMemory {
   Reply cancel() throws InterruptedException {
     try (QmpClient qmp = at.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
-      qemu.cancel();
+      if (!goesOver) {
+        qemu.cancel();
+      }
       for (int look = 0; look < LOOKS; look++) {
         switch (qemu.transfer().sending()) {
           case ACTIVE -> Thread.sleep(POLL);

@@ -16,7 +16,7 @@ import org.quorate.storage.VolumeId;
 
 /** Disks that a guest leaves on this node when it moves away with copies of them. */
 record LeftDisks(Workplace at) {
-  /** Remembers them before the guest is the other node's. */
+  /** Remembers them when their copies are whole, right before the guest is the other node's. */
   void note(Migration migration, NodeName there, VmConfig config, Iterable<String> keys)
       throws IOException {
     List<Disk> disks = new ArrayList<>();

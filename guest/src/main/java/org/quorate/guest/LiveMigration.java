@@ -226,7 +226,7 @@ public final class LiveMigration {
   /** A lock of a migration that nobody remembers, after the daemon died right after its end. */
   void unlockLeftOver(VmId vmid) throws IOException {
     Optional<VmConfig> config = at.store().read(vmid);
-    if (config.flatMap(c -> c.get("lock")).filter(MigrationSource.LOCK::equals).isPresent()) {
+    if (config.filter(MigrationSource::hasLocked).isPresent()) {
       log.info("VM {} is unlocked: its migration is over", vmid);
       Thread.ofVirtual().name("unlock-" + vmid).start(() -> awaited.unlock(vmid));
     }
@@ -329,7 +329,8 @@ public final class LiveMigration {
         return;
       }
       Migration migration = new Migration(vmid, mark.id(), at.settings().node());
-      Terms terms = new Terms(0, Terms.DOWNTIME_MS, Optional.empty());
+      // Whether memory follows, QEMU tells when it matters.
+      Terms terms = new Terms(0, Terms.DOWNTIME_MS, Optional.empty()).withPostCopy();
       LoggedProgress progress = new LoggedProgress(vmid);
       Sending sending = sending(vmid);
       progress.line("a migration to " + mark.other() + " was left: QEMU says " + sending);

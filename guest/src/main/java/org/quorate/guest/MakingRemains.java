@@ -39,7 +39,8 @@ record MakingRemains(Workplace at, Cluster cluster, Findings findings) {
           alone(one.getKey(), one.getValue().vmid());
         }
       }
-    } catch (IOException unreadable) {
+      new Reassignment(at).endLeftOver(cluster, findings);
+    } catch (IOException | InvalidInput unreadable) {
       log.warn("unfinished disks cannot be looked for: {}", unreadable.getMessage());
     }
   }

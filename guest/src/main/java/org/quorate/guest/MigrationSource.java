@@ -85,6 +85,11 @@ final class MigrationSource {
             at, migration, there, target, contact, terms, progress, disks, this::askToRun);
   }
 
+  /** Whether the configuration has a migration's lock. */
+  static boolean hasLocked(VmConfig config) {
+    return config.get("lock").filter(LOCK::equals).isPresent();
+  }
+
   /**
    * Goes on until it is over. An interrupt asks for its end, which may come too late.
    *
@@ -117,6 +122,15 @@ final class MigrationSource {
   }
 
   private Reply carryOut(Stage stage) throws InterruptedException {
+    if (terms.postCopy() && stage.endsQemu()) {
+      Optional<Reply> pending = new FollowingMemory(at, vmid).pending();
+      if (pending.isPresent()) {
+        if (pending.get().answer() == Answer.ENDED) {
+          progress.warn(pending.get().why());
+        }
+        return pending.get();
+      }
+    }
     return switch (stage) {
       case ASK -> ask();
       case SEND -> memory.send(Objects.requireNonNull(streamAddress, "nobody listens"));
@@ -140,7 +154,7 @@ final class MigrationSource {
     long asked = TargetContact.now();
     try {
       if (terms.localDisks()) {
-        target.makeRoom(migration, disks.rooms(migration));
+        target.makeRoom(migration, disks.rooms());
       }
       FutureTask<Reply> ready = new FutureTask<>(memory::prepare);
       Thread.ofVirtual().name("prepare-" + vmid).start(ready);
@@ -190,7 +204,9 @@ final class MigrationSource {
     }
     try {
       askToRun();
+      disks.note(migration);
       at.store().handOver(vmid, there);
+      progress.line("its configuration is on node '" + there + "' now");
       return Reply.of(Answer.DONE);
     } catch (IOException unknown) {
       return new Reply(
@@ -281,11 +297,7 @@ final class MigrationSource {
   private void awaitUnlocked() throws IOException, InterruptedException {
     long end = TargetContact.now() + UNLOCKED_WITHIN.toMillis();
     while (TargetContact.now() < end
-        && at.store()
-            .read(there, vmid)
-            .flatMap(config -> config.get("lock"))
-            .filter(LOCK::equals)
-            .isPresent()) {
+        && at.store().read(there, vmid).filter(MigrationSource::hasLocked).isPresent()) {
       Thread.sleep(POLL);
     }
   }
@@ -318,7 +330,7 @@ final class MigrationSource {
     disks.release();
     try {
       Optional<VmConfig> here = at.store().read(vmid);
-      if (here.flatMap(config -> config.get("lock")).filter(LOCK::equals).isPresent()) {
+      if (here.filter(MigrationSource::hasLocked).isPresent()) {
         at.store().write(vmid, here.get().without("lock"));
       }
       if (at.process(vmid).isEmpty()) {

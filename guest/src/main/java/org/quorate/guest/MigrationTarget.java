@@ -78,7 +78,8 @@ final class MigrationTarget {
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = at.lock(vmid)) {
       Optional<Mark> mark = mine(vmid, id);
-      if (mark.isEmpty() && disks.has(vmid, id)) { // it is stopped, and only its disks came
+      if (mark.isEmpty() && disks.has(vmid, id) && at.process(vmid).isEmpty()) {
+        // It is stopped, and only its disks came.
         if (given(vmid, SEEN_WITHIN)) {
           awaited.unlockNow(vmid);
         }
@@ -192,8 +193,8 @@ final class MigrationTarget {
 
   /** Looks after one; called every second. */
   void look(VmId vmid, Mark mark) throws IOException, InterruptedException {
-    Incoming.File file = file(vmid);
-    boolean here = file != Incoming.File.ELSEWHERE;
+    Incoming.File file = file(vmid, mark);
+    boolean here = file.isHere();
     Incoming.Qemu qemu = awaited.state(vmid);
     Incoming.Decision decision = contact(mark).decide(qemu, file, cluster.quorate(), now());
     if (decision == Incoming.Decision.WAIT) {
@@ -207,7 +208,7 @@ final class MigrationTarget {
       log.info("VM {} from {}: {}", vmid, mark.other(), decision);
       switch (decision) {
         case RESUME -> {
-          if (file(vmid) == Incoming.File.GIVEN) {
+          if (file(vmid, mark) == Incoming.File.GIVEN) {
             var unused = awaited.run(vmid, still.get(), false);
           }
         }
@@ -227,12 +228,16 @@ final class MigrationTarget {
     }
   }
 
-  private Incoming.File file(VmId vmid) throws IOException {
-    Optional<VmConfig> config = at.store().read(vmid);
-    boolean locked =
-        config.flatMap(c -> c.get("lock")).filter(MigrationSource.LOCK::equals).isPresent();
-    return config.isEmpty()
-        ? Incoming.File.ELSEWHERE
-        : locked ? Incoming.File.GIVEN : Incoming.File.BROUGHT;
+  private Incoming.File file(VmId vmid, Mark mark) throws IOException {
+    Optional<VmConfig> here = at.store().read(vmid);
+    if (here.isPresent()) {
+      return MigrationSource.hasLocked(here.get()) ? Incoming.File.GIVEN : Incoming.File.BROUGHT;
+    }
+    boolean released =
+        at.store()
+            .read(mark.other(), vmid)
+            .filter(config -> !MigrationSource.hasLocked(config))
+            .isPresent();
+    return released ? Incoming.File.RELEASED : Incoming.File.ELSEWHERE;
   }
 }

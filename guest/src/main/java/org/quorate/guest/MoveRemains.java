@@ -4,32 +4,23 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.diskmove.Leftover;
+import org.quorate.guest.diskmove.Leftover.Whereabouts;
 import org.quorate.guest.files.GuestLocks;
+import org.quorate.guest.migration.files.MovedDisks.Disk;
 import org.quorate.guest.migration.files.MovedDisks.Move;
 import org.quorate.guest.migration.files.MovedDisks.Side;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Disks of moves that nobody ends any more, because a daemon or a node was lost on the way. Where
- * the guest is, and whether its move's lock is gone, says which copy is its own:
- *
- * <pre>
- * | disks    | the guest is                  | they are
- * | arriving | here, locked by its move      | its disks: they get their names
- * | arriving | here, not locked              | left, as unused ones to be found by 'qm disk rescan'
- * | arriving | elsewhere, locked by its move | still on their way
- * | arriving | elsewhere, or nowhere         | freed
- * | left     | here                          | its disks
- * | left     | where it went, not locked     | freed
- * | left     | anywhere else                 | kept
- * </pre>
- */
+/** Disks of moves that nobody ends any more: carries out what {@link Leftover} decides. */
 record MoveRemains(Workplace at, Cluster cluster, ArrivingDisks disks, AwaitedQemu awaited) {
   private static final Logger log = LoggerFactory.getLogger(MoveRemains.class);
 
@@ -64,33 +55,47 @@ record MoveRemains(Workplace at, Cluster cluster, ArrivingDisks disks, AwaitedQe
   }
 
   private void arriving(VmId vmid) throws IOException {
-    Optional<VmConfig> here = at.store().read(vmid);
-    if (here.isEmpty()) {
-      if (!isMoving(elsewhere(vmid))) {
-        disks.discard(vmid);
-      }
-    } else if (isMoving(here)) {
-      awaited.unlockNow(vmid);
-    } else {
-      disks.forget(vmid);
+    switch (Leftover.arriving(whereabouts(vmid))) {
+      case NAME -> awaited.unlockNow(vmid);
+      case FORGET -> disks.forget(vmid);
+      case FREE -> disks.discard(vmid);
+      case WAIT -> {}
     }
   }
 
   private void left(VmId vmid, Move move) throws IOException {
-    Optional<VmConfig> there = at.store().read(move.other(), vmid);
-    if (at.store().read(vmid).isPresent()) {
-      new LeftDisks(at).keep(vmid);
-    } else if (there.isPresent() && there.get().get("lock").isEmpty()) {
-      new LeftDisks(at).free(vmid, new LoggedProgress(vmid));
+    Whereabouts guest = whereabouts(vmid);
+    boolean copied = guest == Whereabouts.AWAY && hasCopies(vmid, move);
+    switch (Leftover.left(copied ? Whereabouts.AWAY_WITH_COPY : guest)) {
+      case NAME, FORGET -> new LeftDisks(at).keep(vmid);
+      case FREE -> new LeftDisks(at).free(vmid, new LoggedProgress(vmid));
+      case WAIT -> {}
     }
   }
 
-  private Optional<VmConfig> elsewhere(VmId vmid) throws IOException {
+  private Whereabouts whereabouts(VmId vmid) throws IOException {
     NodeName owner = at.store().everywhere().get(vmid);
-    return owner == null ? Optional.empty() : at.store().read(owner, vmid);
+    Optional<VmConfig> config = owner == null ? Optional.empty() : at.store().read(owner, vmid);
+    boolean moving = config.filter(MigrationSource::hasLocked).isPresent();
+    if (at.settings().node().equals(owner)) {
+      return moving ? Whereabouts.HERE_MOVING : Whereabouts.HERE;
+    }
+    return moving ? Whereabouts.AWAY_MOVING : Whereabouts.AWAY;
   }
 
-  private static boolean isMoving(Optional<VmConfig> config) {
-    return config.flatMap(c -> c.get("lock")).filter(MigrationSource.LOCK::equals).isPresent();
+  /** Whether the guest is where it went, lacks nothing there, and uses none of what it left. */
+  private boolean hasCopies(VmId vmid, Move move) throws IOException {
+    Optional<VmConfig> there = at.store().read(move.other(), vmid);
+    if (there.isEmpty()) {
+      return false;
+    }
+    Set<VolumeId> named = GuestDisks.named(there.get());
+    for (Disk disk : move.disks()) {
+      if (named.contains(disk.volume())
+          && at.storages().definition(disk.volume().storage()).shared()) {
+        return false;
+      }
+    }
+    return cluster.target(move.other()).obstacles(vmid, false).isEmpty();
   }
 }

@@ -35,6 +35,9 @@ final class NewDisks implements AutoCloseable {
   /** Says that somebody is at work; null before the first note and after the end. */
   private GuestLocks.@Nullable Held held;
 
+  /** Set while a configuration may name them, which keeps {@link #undo} from freeing them. */
+  private boolean mayBeNamed;
+
   /** Takes each volume as soon as it is there. */
   @FunctionalInterface
   interface Taker {
@@ -110,9 +113,24 @@ final class NewDisks implements AutoCloseable {
     }
   }
 
-  /** Its guest uses them, and whatever comes now does not undo them. */
-  void settle() {
-    disks.clear();
+  /** Whatever fails from now on, {@link MakingRemains} decides which of them go. */
+  void mayBeNamed() {
+    mayBeNamed = true;
+  }
+
+  /**
+   * Writes the configuration that names them. A write that fails may have been done, so they can be
+   * undone only when the former configuration is written again.
+   */
+  void name(VmConfig naming, VmConfig former) throws IOException {
+    mayBeNamed = true;
+    try {
+      at.store().write(vmid, naming);
+    } catch (IOException unknown) {
+      at.store().conclude(vmid, former);
+      mayBeNamed = false;
+      throw unknown;
+    }
   }
 
   /** A configuration names them now, and what they replace is gone. */
@@ -147,6 +165,9 @@ final class NewDisks implements AutoCloseable {
   /** Frees them; a new guest goes too. What resists stays noted, and is tried again later. */
   void undo() throws IOException {
     try {
+      if (mayBeNamed) {
+        return;
+      }
       for (VolumeId disk : disks) {
         at.storages().free(disk);
       }

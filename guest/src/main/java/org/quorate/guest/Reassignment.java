@@ -1,27 +1,36 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
+import org.quorate.guest.files.Reassignments;
+import org.quorate.guest.files.Reassignments.Note;
+import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 
 /**
  * A disk that one guest of this node gives to another. At every moment at most one configuration
- * names it; whatever ends in between, 'qm disk rescan' finds it with the guest whose name it bears.
+ * names it; if a daemon dies in between, the next one gives it to the guest whose name it bears.
  */
 public final class Reassignment {
   private static final String UNUSED = "unused[0-9]{1,3}";
 
   private final Workplace at;
+  private final Reassignments notes;
 
   Reassignment(Workplace at) {
     this.at = at;
+    this.notes = new Reassignments(at.settings().moves());
   }
 
   /**
@@ -58,6 +67,9 @@ public final class Reassignment {
         throw new Refused(
             "'" + disk + "' is needed by snapshots or other options of VM " + from.vmid());
       }
+      List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
+      Note note = new Note(from.vmid(), from.key(), to.vmid(), to.key(), value, others);
+      notes.write(note);
       at.store().write(from.vmid(), without);
       Volume given;
       try {
@@ -67,6 +79,7 @@ public final class Reassignment {
         throw refused;
       }
       at.store().conclude(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
+      notes.remove(note);
       progress.line(
           "'"
               + disk
@@ -79,6 +92,62 @@ public final class Reassignment {
               + " now, as '"
               + given.id()
               + "'");
+    }
+  }
+
+  private List<Volume> volumes(StorageId storage, VmId owner) throws IOException {
+    return at.storages().list(storage).stream()
+        .filter(volume -> volume.id().owner().filter(owner::equals).isPresent())
+        .toList();
+  }
+
+  /** Names the disks of reassignments that did not come to their end. */
+  void endLeftOver(Cluster cluster, Findings findings) throws IOException, InterruptedException {
+    for (Note note : notes.all()) {
+      try (GuestLocks.Held giver = at.locks().take(note.giver(), Duration.ZERO);
+          GuestLocks.Held taker = at.locks().take(note.taker(), Duration.ZERO)) {
+        if (giver != null && taker != null && cluster.quorate() && notes.all().contains(note)) {
+          end(note, findings);
+          notes.remove(note);
+        }
+      }
+    }
+  }
+
+  private void end(Note note, Findings findings) throws IOException {
+    VolumeId disk =
+        GuestDisks.volumeOf(note.value())
+            .orElseThrow(() -> new IOException(note.value() + " is no disk"));
+    Consumer<String> told = what -> findings.found(note.giver(), what);
+    Optional<Volume> stayed = at.storages().find(disk);
+    if (stayed.isPresent()) {
+      name(note.giver(), note.from(), note.value(), stayed.get(), told);
+      return;
+    }
+    for (Volume volume : volumes(disk.storage(), note.taker())) {
+      if (!note.others().contains(volume.id())) {
+        name(note.taker(), note.to(), note.value(), volume, told);
+      }
+    }
+  }
+
+  /**
+   * As an unused disk where its option was taken meanwhile, or the guest was started without it.
+   */
+  private void name(VmId vmid, String key, String before, Volume disk, Consumer<String> told)
+      throws IOException {
+    VmConfig config = at.store().read(vmid).orElse(null);
+    if (config == null) {
+      told.accept("VM " + vmid + " has left this node: 'qm disk rescan' finds '" + disk.id() + "'");
+    } else if (GuestDisks.named(config).stream().noneMatch(disk.id()::isSameAs)) {
+      boolean free = config.get(key).isEmpty() && at.process(vmid).isEmpty();
+      at.store()
+          .write(
+              vmid,
+              free
+                  ? config.with(key, value(key, before, disk))
+                  : GuestDisks.withUnused(config, disk.id()));
+      told.accept("'" + disk.id() + "' is " + (free ? key : "an unused disk") + " of VM " + vmid);
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.migration.Terms;
+import org.quorate.guest.process.Polling;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.Round;
@@ -96,11 +97,12 @@ final class ReplicaHandOver {
     Point point = last.point();
     ReplicaHost host = way.get();
     Holding now = host.holding(vmid);
+    Polling polling = new Polling(PAUSE);
     while (!now.replica().equals(shows(point))) {
       if (!alive.getAsBoolean() || !now.replica().has(point)) {
         throw new IOException("the last changes did not come into the replica");
       }
-      Thread.sleep(PAUSE);
+      polling.pause();
       now = host.holding(vmid);
     }
     at.replicas().leave(vmid, new Holding(there.job(), shows(point), last.copied(), List.of()));

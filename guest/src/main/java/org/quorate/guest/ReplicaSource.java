@@ -15,6 +15,7 @@ import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.SentDisk;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
+import org.quorate.guest.process.Polling;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
@@ -35,9 +36,6 @@ import org.quorate.storage.VolumeId;
  */
 final class ReplicaSource {
   private static final Duration PAUSE = Duration.ofMillis(300);
-
-  /** Between two questions while the guest stands still. */
-  private static final Duration SHORT_PAUSE = Duration.ofMillis(10);
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -64,6 +62,9 @@ final class ReplicaSource {
   private Holding there = Holding.NONE;
   private Point point = new Point("0000000000000000", 0);
   private Mirrors.@Nullable Peer peer;
+
+  /** The wait for the other node; each stage has a new one. */
+  private Polling polling = new Polling(PAUSE);
 
   /**
    * @param freezing has the guest write down what it has in memory; empty to leave that out
@@ -123,6 +124,9 @@ final class ReplicaSource {
             Thread.sleep(PAUSE);
           }
         }
+        if (answer == Answer.DONE) {
+          polling = new Polling(PAUSE);
+        }
         round = round.answered(answer, why, now());
       }
     } finally {
@@ -160,10 +164,6 @@ final class ReplicaSource {
     };
   }
 
-  private Duration pause() {
-    return wish.still() ? SHORT_PAUSE : PAUSE;
-  }
-
   private Answer ask() throws IOException, InterruptedException {
     if (peer != null) {
       return Answer.DONE; // the other node waits for this round
@@ -175,7 +175,7 @@ final class ReplicaSource {
     if (isWanted()) {
       throw new Refused(Replication.PASSED);
     }
-    Thread.sleep(pause());
+    polling.pause();
     return Answer.GOING_ON;
   }
 
@@ -212,10 +212,19 @@ final class ReplicaSource {
     }
     bitmaps = marks;
     point = Point.of(RANDOM.nextLong(), System.currentTimeMillis() / 1000);
+    for (Disk disk : disks) {
+      if (disk.seen()) {
+        stored(disk).mark(point);
+      }
+    }
     peer =
         host.open(
             new Arrival(vmid, at.settings().node(), wish.job(), point, copies), wish.network());
     now.identify();
+  }
+
+  private StoredChanges stored(Disk disk) {
+    return new StoredChanges(at, vmid, disk.volume(), wish.job(), progress);
   }
 
   private Answer take() throws IOException, InterruptedException {
@@ -277,6 +286,7 @@ final class ReplicaSource {
   private Basis basis(Disk disk) throws IOException, InterruptedException {
     Bitmaps bitmaps = new Bitmaps(disksAtOnce().blocks(disk));
     String own = disksAtOnce().own(disk);
+    stored(disk).recall(there.replica(), disksAtOnce().blocks(disk), own);
     Set<String> reliable = new HashSet<>(bitmaps.of(own, true));
     Set<String> useless = Basis.useless(wish.job(), there.replica(), reliable);
     Set<String> broken = bitmaps.of(own, false);
@@ -360,7 +370,7 @@ final class ReplicaSource {
     if (host.complete(vmid, point).replica().has(point)) {
       return Answer.DONE;
     }
-    Thread.sleep(pause());
+    polling.pause();
     return Answer.GOING_ON;
   }
 

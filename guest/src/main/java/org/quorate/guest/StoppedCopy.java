@@ -37,7 +37,7 @@ record StoppedCopy(Workplace at, Cluster cluster, CopiedDisks copied, Terms term
     boolean gone = false;
     try {
       at.store().write(vmid, config.with("lock", MigrationSource.LOCK));
-      left.note(migration, there, config, rooms.keySet());
+
       target.makeRoom(migration, rooms);
       Mirrors.Peer peer =
           new Mirrors.Peer(
@@ -49,6 +49,7 @@ record StoppedCopy(Workplace at, Cluster cluster, CopiedDisks copied, Terms term
       for (String key : rooms.keySet()) {
         copy(config, key, peer, progress);
       }
+      left.note(migration, there, config, rooms.keySet());
       gone = give(vmid, there);
     } finally {
       if (!gone) {

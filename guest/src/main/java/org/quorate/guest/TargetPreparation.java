@@ -127,6 +127,7 @@ final class TargetPreparation {
         QemuProcess process =
             start.await(vmid, config, hardware, () -> at.marks().writeIncoming(vmid, mark));
         expected.hear(migration.id());
+        awaited.expect(vmid, options);
         StreamAddress streamAddress = listen(vmid, address, options);
         listens = true;
         log.info(
@@ -149,10 +150,10 @@ final class TargetPreparation {
     try (QmpClient qmp = at.qmp(vmid)) {
       ReceivingQemu qemu = new ReceivingQemu(qmp);
       if (!options.encrypted()) {
-        return qemu.listen(address, Optional.empty(), options.compressed());
+        return qemu.listen(address, Optional.empty(), options);
       }
       try (TlsDirectory identity = at.identity()) {
-        return qemu.listen(address, Optional.of(identity), options.compressed());
+        return qemu.listen(address, Optional.of(identity), options);
       }
     }
   }

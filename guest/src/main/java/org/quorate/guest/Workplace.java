@@ -50,7 +50,7 @@ record Workplace(
         new RunFiles(settings.run().toString()),
         new GuestLocks(settings.locks()),
         new Taps(),
-        new HostProbe(settings.qemu()),
+        HostProbe.of(settings.qemu()),
         new KeptReplicas(settings, store, storages),
         new Courtesy(),
         new PostStops());

@@ -224,10 +224,16 @@ class EndedCommandsTest {
   static Stream<Arguments> begun() {
     Map<String, String> told =
         Map.of(
-            "template", "VM 900120 is a template",
-            "snapshot", "snapshot 'kept' is deleted",
-            "rollback", "VM 900120 is as it was at snapshot 'kept'",
-            "delsnapshot", "snapshot 'kept' is deleted");
+            "template",
+            "VM 900120 is a template",
+            "disk reassign",
+            "'store:900121/vm-900121-disk-0.qcow2' is virtio0 of VM 900121",
+            "snapshot",
+            "snapshot 'kept' is deleted",
+            "rollback",
+            "VM 900120 is as it was at snapshot 'kept'",
+            "delsnapshot",
+            "snapshot 'kept' is deleted");
     return OF_STOPPED_GUESTS.stream()
         .filter(command -> told.containsKey(command.name()))
         .map(command -> Arguments.of(command, told.get(command.name())));

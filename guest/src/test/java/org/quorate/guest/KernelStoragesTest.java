@@ -164,6 +164,26 @@ class KernelStoragesTest extends ReplicatedGuest {
     reads(replica, "-P 5 1M 1M", "-P 6 2M 1M");
     assertThat(volumes(storage, NODE2)).containsExactly("vm-100-disk-0");
 
+    // ZFS knows what changed, also when QEMU was another one.
+    write(source, "-P 4 6M 64k");
+    write(source, "-z -u 1M 512k");
+    source.stop(VM, false, Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+    write(source, "-P 3 9M 64k");
+    copy(source, NODE2);
+    assertThat(bases(destination))
+        .as("%s", log)
+        .containsExactly(storage.equals("zfs") ? Basis.REPLICA : Basis.NOTHING);
+    reads(replica, "-P 4 6M 64k", "-P 3 9M 64k", "-P 0 1M 512k", "-P 5 1536k 512k");
+    source.snapshots().take(VM, "first", "", Progress.SILENT);
+    write(source, "-P 2 6M 64k");
+    copy(source, NODE2);
+    source.snapshots().rollback(VM, "first", Progress.SILENT);
+    source.snapshots().delete(VM, "first", false, Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+    copy(source, NODE2);
+    reads(replica, "-P 4 6M 64k");
+
     // Node 1 is lost after it wrote more.
     write(source, "-P 7 2M 1M");
     source.stop(VM, false, Progress.SILENT);

@@ -98,7 +98,7 @@ class LiveMigrationTest extends TwoNodes {
   }
 
   private static int version(Path qemu) throws Exception {
-    return new HostProbe(qemu).host().version().major();
+    return HostProbe.of(qemu).host().version().major();
   }
 
   @Test

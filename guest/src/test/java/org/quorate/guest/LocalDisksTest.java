@@ -1,10 +1,13 @@
 package org.quorate.guest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -199,5 +202,31 @@ class LocalDisksTest extends TwoNodes {
     assertThatThrownBy(
             () -> source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
         .hasMessageContaining("not a qcow2 file");
+  }
+
+  @Test
+  void aTargetThatFallsSilentWhileQemuConnectsDoesNotKeepTheGuestStandingStill() throws Exception {
+    source.set(VM, ConfigChange.set(Map.of("virtio3", "own:0.01")), Progress.SILENT);
+    try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      way.set(
+          new Disturbed(way.get(), () -> {}, () -> {}) {
+            @Override
+            public int openDisks(Migration migration) {
+              Thread.startVirtualThread(
+                  () ->
+                      assertThatCode(() -> silent.accept().close())
+                          .as("the probe")
+                          .doesNotThrowAnyException());
+              return silent.getLocalPort();
+            }
+          });
+
+      assertThatThrownBy(
+              () -> source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+          .hasMessageContaining("the disks could not be copied");
+
+      assertThat(state(source)).isEqualTo("running");
+      assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();
+    }
   }
 }

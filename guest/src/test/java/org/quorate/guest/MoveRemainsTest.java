@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +44,10 @@ class MoveRemainsTest {
   private ArrivingDisks disks;
   private MoveRemains remains;
 
-  private static final Cluster QUORATE =
+  /** What the other node says that it lacks for the guest. */
+  private List<String> lacking = List.of();
+
+  private final Cluster quorate =
       new Cluster() {
         @Override
         public boolean quorate() {
@@ -61,7 +66,11 @@ class MoveRemainsTest {
 
         @Override
         public Target target(NodeName of) {
-          throw new AssertionError("nobody is asked");
+          return (Target)
+              Proxy.newProxyInstance(
+                  Target.class.getClassLoader(),
+                  new Class<?>[] {Target.class},
+                  (proxy, obstacles, arguments) -> lacking);
         }
 
         @Override
@@ -85,7 +94,7 @@ class MoveRemainsTest {
             TestedQemu.settings(HERE, dir, dir.resolve("run")),
             new Storages(dir.resolve("storage.cfg"), HERE));
     disks = new ArrivingDisks(at);
-    remains = new MoveRemains(at, QUORATE, disks, new AwaitedQemu(at, disks, (vm, runs) -> {}));
+    remains = new MoveRemains(at, quorate, disks, new AwaitedQemu(at, disks, (vm, runs) -> {}));
     write(THERE, LOCKED);
     Room room = new Room(1 << 20, Optional.of(new StorageId("own")));
     disks.makeRoom(
@@ -149,6 +158,11 @@ class MoveRemainsTest {
     remains.look();
     assertThat(files()).as("the guest is not settled there").hasSize(1);
     write(THERE, CONFIG);
+    lacking = List.of("scsi0: volume 'own:100/vm-100-disk-0.raw' does not exist");
+    remains.look();
+    assertThat(files()).as("somebody brought it there without its disk").hasSize(1);
+
+    lacking = List.of();
     remains.look();
     assertThat(files()).isEmpty();
     assertThat(made.size().bytes()).isPositive();

@@ -49,7 +49,7 @@ import org.quorate.storage.process.Program;
 @Tag("lab")
 class PublishedConfigsTest {
   private static final Path CONFIGS = Path.of("../../shared/vm-configs");
-  private static final HostProbe PROBE = new HostProbe(TestedQemu.BINARY);
+  private static final HostProbe PROBE = HostProbe.of(TestedQemu.BINARY);
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   /** Those whose own 'args' no QEMU takes here, and what it says. */

@@ -2,6 +2,7 @@ package org.quorate.guest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,6 +128,32 @@ class RunningDisksTest {
   }
 
   @Test
+  void aGuestThatWritesAllTheTimeOutlivesMovesThatAreStopped() throws Exception {
+    node.guests.stop(VM, true, Progress.SILENT);
+    // top: mov ax,0x301; mov cx,2; mov dx,0x80; mov bx,0x7c00; int 0x13; jmp top
+    BootSector.write(
+        dir.resolve("store/images/900101/vm-900101-disk-1.raw"),
+        "b80103b90200ba8000bb007ccd13ebf0");
+    node.guests.set(VM, ConfigChange.set(Map.of("boot", "order=virtio1")), Progress.SILENT);
+    node.guests.start(VM, false, Progress.SILENT);
+    await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> read("virtio1", "-P 0xb8 512 1"));
+
+    for (int again = 0; again < 20; again++) {
+      VmConfig config = node.guests.config(VM);
+      Drive drive = Drive.of("virtio1", config.get("virtio1").orElseThrow()).orElseThrow();
+      Volume old = node.at().storages().find(drive.volume().orElseThrow()).orElseThrow();
+      try (NewDisks made = NewDisks.of(node.at(), VM)) {
+        new DiskMove(node.at(), VM, drive, Progress.SILENT)
+            .copy(old, new StorageId("other"), Optional.empty(), 0, made);
+      }
+      DiskMove.endLeftOver(node.at(), VM, told -> {});
+    }
+
+    assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
+    assertThat(dir.resolve("other/images")).isEmptyDirectory();
+  }
+
+  @Test
   void aStorageThatFillsUpOnTheWayIsLeftEmptyAndTheGuestGoesOn() throws Exception {
     write("scsi0", "-P 5 1M 8M");
     Path full = Files.createDirectories(dir.resolve("other"));
@@ -179,9 +206,9 @@ class RunningDisksTest {
       VmConfig config = node.guests.config(VM);
       Drive drive = Drive.of("scsi0", config.get("scsi0").orElseThrow()).orElseThrow();
       Volume old = node.at().storages().find(drive.volume().orElseThrow()).orElseThrow();
-      DiskMove move = new DiskMove(node.at(), VM, drive, old, Progress.SILENT);
+      DiskMove move = new DiskMove(node.at(), VM, drive, Progress.SILENT);
       NewDisks made = NewDisks.of(node.at(), VM);
-      Volume copy = move.copy(new StorageId("other"), Optional.empty(), 1 << 30, made);
+      Volume copy = move.copy(old, new StorageId("other"), Optional.empty(), 1 << 30, made);
       made.close();
       write("scsi0", "-P 6 3M 1M");
       if (named) {
@@ -196,6 +223,29 @@ class RunningDisksTest {
       read("scsi0", "-P 6 3M 1M");
       read("scsi0", "-P 7 4M 1M");
     }
+  }
+
+  @Test
+  void aCopyThatFellBehindAfterItWasNamedIsNotTheDisk() throws Exception {
+    VmConfig config = node.guests.config(VM);
+    Drive drive = Drive.of("scsi0", config.get("scsi0").orElseThrow()).orElseThrow();
+    Volume old = node.at().storages().find(drive.volume().orElseThrow()).orElseThrow();
+    try (NewDisks made = NewDisks.of(node.at(), VM)) {
+      Volume copy =
+          new DiskMove(node.at(), VM, drive, Progress.SILENT)
+              .copy(old, new StorageId("other"), Optional.empty(), 0, made);
+      node.at()
+          .store()
+          .write(VM, GuestDisks.withUnused(Disks.renamed(config, old.id(), copy), old.id()));
+    }
+    node.at().blocks(VM).execute("job-cancel", Map.of("id", "move-scsi0"));
+    write("scsi0", "-P 6 3M 1M");
+
+    await().ignoreExceptions().untilAsserted(() -> DiskMove.endLeftOver(node.at(), VM, told -> {}));
+
+    assertThat(node.guests.config(VM).text()).isEqualTo(config.text());
+    assertThat(dir.resolve("other/images")).isEmptyDirectory();
+    read("scsi0", "-P 6 3M 1M");
   }
 
   @Test

@@ -1,7 +1,5 @@
 package org.quorate.guest;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,14 +27,16 @@ import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.process.Program;
 
 /** Two nodes on one machine, and a guest that runs on the first. */
 abstract class TwoNodes {
   static final VmId VM = new VmId(100);
   static final NodeName NODE1 = new NodeName("node1");
   static final NodeName NODE2 = new NodeName("node2");
-  static final Duration LIMIT = Duration.ofSeconds(60);
+
+  /** The host of bin/test-storages is emulated. */
+  static final Duration LIMIT = Duration.ofMinutes(Boolean.getBoolean("quorate.test.host") ? 5 : 1);
+
   static final Terms TERMS = new Terms(0, 100, Optional.empty());
 
   /** A node tidies up after a guest that ended, also while the test's files are being removed. */
@@ -65,8 +65,8 @@ abstract class TwoNodes {
   @BeforeEach
   void twoNodes() throws Exception {
     Files.createDirectories(dir.resolve("store"));
-    Files.createDirectories(dir.resolve("pve"));
     for (NodeName node : List.of(NODE1, NODE2)) {
+      Files.createDirectories(dir.resolve("pve/nodes/" + node + "/qemu-server"));
       Files.writeString(
           dir.resolve("pve/" + node + ".cfg"),
           "dir: store\n\tpath "
@@ -77,81 +77,12 @@ abstract class TwoNodes {
               + dir.resolve("other-" + node)
               + "\n\tcontent images\n");
     }
-    openssl(
-        "req",
-        "-x509",
-        "-newkey",
-        "rsa:2048",
-        "-nodes",
-        "-days",
-        "2",
-        "-subj",
-        "/CN=test CA",
-        "-addext",
-        "basicConstraints=critical,CA:TRUE",
-        "-addext",
-        "keyUsage=keyCertSign",
-        "-keyout",
-        "ca.key",
-        "-out",
-        "pve/pve-root-ca.pem");
-    identity(NODE1);
-    identity(NODE2);
+    new NodeKeys(dir).install();
     source = node(NODE1, "run1");
     destination = node(NODE2, "run2");
     way.set(new Direct(destination));
     source.create(VM, Map.of("memory", "16", "virtio0", "store:0.01"), Progress.SILENT);
     source.start(VM, false, Progress.SILENT);
-  }
-
-  private void identity(NodeName node) throws Exception {
-    String own = "pve/nodes/" + node + "/";
-    Files.createDirectories(dir.resolve(own + "qemu-server"));
-    openssl(
-        "req",
-        "-new",
-        "-newkey",
-        "rsa:2048",
-        "-nodes",
-        "-subj",
-        "/O=PVE Cluster Node/CN=" + node,
-        "-keyout",
-        own + "pve-ssl.key",
-        "-out",
-        node + ".csr");
-    Files.writeString(
-        dir.resolve("ext"),
-        "subjectAltName=DNS:"
-            + node
-            + "\nkeyUsage=digitalSignature,keyEncipherment\n"
-            + "extendedKeyUsage=serverAuth,clientAuth\n");
-    openssl(
-        "x509",
-        "-req",
-        "-in",
-        node + ".csr",
-        "-CA",
-        "pve/pve-root-ca.pem",
-        "-CAkey",
-        "ca.key",
-        "-CAcreateserial",
-        "-days",
-        "2",
-        "-extfile",
-        "ext",
-        "-out",
-        own + "pve-ssl.pem");
-  }
-
-  private void openssl(String... words) throws Exception {
-    List<String> argv = new ArrayList<>(List.of("openssl"));
-    for (String word : words) {
-      boolean file =
-          word.matches("(pve/|ca\\.|node[12]\\.csr|ext).*") && !word.startsWith("extended");
-      argv.add(file ? dir.resolve(word).toString() : word);
-    }
-    Program.Result result = Program.run(argv, LIMIT);
-    assertThat(result.exitCode()).as(result.errors()).isZero();
   }
 
   Guests node(NodeName node, String run) {

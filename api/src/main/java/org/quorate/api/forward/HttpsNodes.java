@@ -238,7 +238,11 @@ public final class HttpsNodes implements OtherNodes {
     } catch (SSLException e) {
       throw new ApiException(ANSWER_FAILED, node + ": tls failure: " + reason(e, "handshake"));
     } catch (IOException e) {
-      throw new ApiException(ANSWER_FAILED, node + ": " + reason(e, "Connection broken"));
+      // The HTTP client's own words, such as "shutdownNow", tell an administrator nothing.
+      ApiException broken =
+          new ApiException(ANSWER_FAILED, node + ": Connection broken before its answer came");
+      broken.initCause(e);
+      throw broken;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ApiException(ANSWER_FAILED, node + ": interrupted");

@@ -109,6 +109,10 @@ final class MigrateMethods {
                     "auto-converge",
                     Type.BOOLEAN,
                     "Slow a VM down that changes its memory faster than it is sent (default: 1)")
+                .optional(
+                    "post-copy",
+                    Type.BOOLEAN,
+                    "Let it go over after one pass, the rest of its memory following; the loss of either node meanwhile ends it")
                 .optional("with-local-disks", Type.BOOLEAN, "Copy disks on local storages too")
                 .optional(
                     "targetstorage",
@@ -163,7 +167,8 @@ final class MigrateMethods {
     }
     boolean copied = localDisks || isReplicated(vmid, config, target);
     Terms wanted = terms(call, config);
-    Terms terms = copied ? wanted.withLocalDisks(storages) : wanted;
+    Terms whole = copied ? wanted.withLocalDisks(storages) : wanted;
+    Terms terms = running && call.flag("post-copy", false) ? whole.withPostCopy() : whole;
     if (running) {
       guests.migrationConditions().check(vmid, target, ignoreLock, terms);
     }
@@ -201,7 +206,7 @@ final class MigrateMethods {
   private void refuseOwnTerms(Call call, VmId vmid) {
     String set = Terms.isInsecure(datacenter.get()) ? "insecure" : "secure";
     for (String option :
-        List.of("bwlimit", "migration_network", TYPE, "compressed", "auto-converge")) {
+        List.of("bwlimit", "migration_network", TYPE, "compressed", "auto-converge", "post-copy")) {
       boolean same = option.equals(TYPE) && call.optional(TYPE).equals(Optional.of(set));
       if (call.optional(option).isPresent() && !same) {
         throw ApiException.parameter(

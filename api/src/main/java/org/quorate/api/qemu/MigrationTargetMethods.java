@@ -71,6 +71,8 @@ final class MigrationTargetMethods {
                 .optional("network", Type.text(64), "The network (CIDR) to listen in")
                 .optional("compressed", Type.BOOLEAN, "Whether its memory comes compressed")
                 .optional(
+                    "post-copy", Type.BOOLEAN, "Whether it may run before all of that is here")
+                .optional(
                     ENCRYPTED, Type.BOOLEAN, "Whether its memory comes encrypted (default: 1)")
                 .optional(
                     "mtus", Type.text(512), "What its network cards were told: net0=9000,net1=…")
@@ -178,7 +180,8 @@ final class MigrationTargetMethods {
             new StreamOptions(
                 call.optional("network"),
                 call.flag("compressed", false),
-                call.flag(ENCRYPTED, true)));
+                call.flag(ENCRYPTED, true),
+                call.flag("post-copy", false)));
     try {
       requireProtection(migration.vmid());
     } catch (ApiException lost) {

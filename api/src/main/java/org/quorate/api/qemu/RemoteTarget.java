@@ -77,6 +77,9 @@ final class RemoteTarget implements Target {
     if (options.compressed()) {
       parameters.put("compressed", "1");
     }
+    if (options.postCopy()) {
+      parameters.put("post-copy", "1");
+    }
     if (!hardware.mtus().isEmpty()) {
       parameters.put("mtus", MigrationTargetMethods.text(hardware.mtus()));
     }

@@ -113,7 +113,7 @@ class RemoteTargetTest {
               }
               return Map.of("address", "10.0.0.2", "port", 60_000);
             });
-    StreamOptions plain = new StreamOptions(Optional.empty(), false, false);
+    StreamOptions plain = new StreamOptions(Optional.empty(), false, false, false);
     assertThat(earlier.prepare(MIGRATION, HARDWARE, plain).encrypted()).isTrue();
     assertThat(calls).containsExactly("0", "unsaid");
     Map<String, Object> today = Map.of("address", "10.0.0.2", "port", 60_000, "encrypted", 0);

@@ -9,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Marks of what changes in disks. Those in qcow2 files outlive the program that has them open. */
 public final class Bitmaps {
-  private static final int GRANULARITY = 1 << 16;
+  static final int GRANULARITY = 1 << 16;
 
   private final Blocks blocks;
 

@@ -9,8 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
+import org.quorate.guest.process.PidFile;
+import org.quorate.guest.process.Polling;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
+import org.quorate.storage.process.Whole;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -26,9 +29,6 @@ public final class Blocks {
   private static final Duration SHORT_PAUSE = Duration.ofMillis(20);
   private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
 
-  /** How often a job is asked in as much time as it took so far. */
-  private static final int PAUSES = 25;
-
   private static final Duration REMOVE_PAUSE = Duration.ofMillis(100);
   private static final int REMOVE_TRIES = 50;
   private static final int PERCENT = 100;
@@ -40,6 +40,11 @@ public final class Blocks {
    */
   public Blocks(Path socket) {
     this.socket = socket;
+  }
+
+  /** The program; its pid file is called as its monitor's socket, with "pid" for "qmp". */
+  Optional<ProcessHandle> process() throws IOException {
+    return PidFile.process(Path.of(socket.toString().replaceFirst("qmp$", "pid")));
   }
 
   /** A connection of one's own, while which nobody else is served. */
@@ -144,14 +149,9 @@ public final class Blocks {
    */
   public void run(String id, String command, Map<String, ?> arguments, IntConsumer percent)
       throws IOException, InterruptedException {
-    Map<String, Object> all = new HashMap<>(arguments);
-    all.put("job-id", id);
-    if (!command.equals("blockdev-create")) { // which never ends by itself
-      all.put("auto-dismiss", false);
-    }
     boolean done = false;
     try {
-      execute(command, all);
+      start(id, command, arguments);
       done = await(id, percent);
     } finally {
       if (!done) {
@@ -160,13 +160,66 @@ public final class Blocks {
     }
   }
 
-  /** Completes a job that is ready, as a mirror whose copy the guest shall use from now on. */
-  public void complete(String id) throws IOException, InterruptedException {
-    execute("job-complete", Map.of("id", id));
-    while (!isOver(id)) {
-      Thread.sleep(SHORT_PAUSE);
+  /** The first half of {@link #run}, for a job that its caller ends when it fails. */
+  public void start(String id, String command, Map<String, ?> arguments)
+      throws IOException, InterruptedException {
+    Map<String, Object> all = new HashMap<>(arguments);
+    all.put("job-id", id);
+    if (!command.equals("blockdev-create")) { // which never ends by itself
+      all.put("auto-dismiss", false);
     }
-    dismiss(id);
+    execute(command, all);
+  }
+
+  /** Does something while the guest stands still, and none of its writes is under way. */
+  public void whileStill(Whole.Action work) throws IOException, InterruptedException {
+    boolean runs = execute("query-status", Map.of()).path("running").asBoolean(false);
+    try {
+      if (runs) {
+        execute("stop", Map.of());
+      }
+      work.run();
+    } finally {
+      if (runs) {
+        Whole.run(() -> execute("cont", Map.of()));
+      }
+    }
+  }
+
+  /**
+   * Completes a job that is ready, as a mirror whose copy the guest shall use from now on. The job
+   * stays, to tell of what was begun, until it is cancelled.
+   *
+   * @return why it failed; empty when it did not
+   */
+  public String complete(String id) throws IOException, InterruptedException {
+    try {
+      execute("job-complete", Map.of("id", id));
+    } catch (QmpException refused) {
+      if (!isOver(id)) {
+        throw refused;
+      }
+    }
+    Polling polling = new Polling(SHORT_PAUSE);
+    while (!isOver(id)) {
+      String error = stoppedBy(id);
+      if (!error.isEmpty()) {
+        return error;
+      }
+      polling.pause();
+    }
+    return find(id).map(job -> job.path("error").asString("")).orElse("it was cancelled");
+  }
+
+  /** The error at which a job waits that is not to end by itself; empty when there is none. */
+  private String stoppedBy(String id) throws IOException, InterruptedException {
+    for (JsonNode job : execute("query-block-jobs", Map.of())) {
+      String status = job.path("io-status").asString("ok");
+      if (job.path("device").asString("").equals(id) && !status.equals("ok")) {
+        return status.equals("nospace") ? "No space left on device" : "Input/output error";
+      }
+    }
+    return "";
   }
 
   private Optional<JsonNode> find(String id) throws IOException, InterruptedException {
@@ -178,8 +231,9 @@ public final class Blocks {
     return Optional.empty();
   }
 
-  private boolean await(String id, IntConsumer percent) throws IOException, InterruptedException {
-    long began = System.nanoTime();
+  /** The second half of {@link #run}. */
+  public boolean await(String id, IntConsumer percent) throws IOException, InterruptedException {
+    Polling polling = new Polling(LONG_PAUSE);
     while (true) {
       JsonNode job = find(id).orElseThrow(() -> new IOException("the copy was cancelled"));
       String status = job.path("status").asString("");
@@ -190,12 +244,14 @@ public final class Blocks {
         dismiss(id);
         return true;
       }
+      String error = status.matches("paused|standby") ? stoppedBy(id) : "";
+      if (!error.isEmpty()) {
+        throw new IOException(error);
+      }
       long total = job.path("total-progress").asLong(0);
       percent.accept(
           total == 0 ? 0 : (int) (job.path("current-progress").asLong(0) * PERCENT / total));
-      // Asked rarely enough for a copy of hours, and soon enough not to prolong a short one.
-      Duration pause = Duration.ofNanos(System.nanoTime() - began).dividedBy(PAUSES);
-      Thread.sleep(pause.compareTo(LONG_PAUSE) < 0 ? pause.plus(SHORT_PAUSE) : LONG_PAUSE);
+      polling.pause();
     }
   }
 
@@ -218,6 +274,7 @@ public final class Blocks {
 
   /** Ends a job, whatever it is doing; one that is gone is fine. */
   public void cancel(String id) throws IOException, InterruptedException {
+    Polling polling = new Polling(SHORT_PAUSE);
     for (Optional<JsonNode> job = find(id); job.isPresent(); job = find(id)) {
       boolean ended = job.get().path("status").asString("").equals("concluded");
       try {
@@ -225,7 +282,7 @@ public final class Blocks {
       } catch (QmpException meanwhile) {
         // It ended between the two: the next look tells.
       }
-      Thread.sleep(SHORT_PAUSE);
+      polling.pause();
     }
   }
 }

@@ -42,6 +42,7 @@ public final class Mirrors {
   public void start(
       String drive, Peer peer, long bytesPerSecond, BooleanSupplier there, IntConsumer percent)
       throws IOException, InterruptedException {
+    PeerDisk.requireListening(peer);
     PeerDisk copy = new PeerDisk(blocks, NODE + drive);
     copy.open(peer, drive);
     String own = Blocks.own(drive, blocks.nodes());

@@ -57,20 +57,13 @@ public final class Moment implements AutoCloseable {
       for (Map.Entry<String, Drive> drive : drives.entrySet()) {
         moment.prepare(drive.getKey(), drive.getValue());
       }
-      boolean runs = blocks.execute("query-status", Map.of()).path("running").asBoolean(false);
-      if (runs) {
-        blocks.execute("stop", Map.of());
-      }
-      try {
-        for (String drive : drives.keySet()) {
-          blocks.use(drive, FILTER + drive);
-        }
-        still.run();
-      } finally {
-        if (runs) {
-          blocks.execute("cont", Map.of());
-        }
-      }
+      blocks.whileStill(
+          () -> {
+            for (String drive : drives.keySet()) {
+              blocks.use(drive, FILTER + drive);
+            }
+            still.run();
+          });
       for (String drive : drives.keySet()) {
         blocks.add(
             Map.of("driver", "snapshot-access", "node-name", NODE + drive, "file", FILTER + drive));

@@ -1,11 +1,17 @@
 package org.quorate.guest.blocks;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import org.quorate.guest.process.TcpTimeouts;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A disk of another node that is written to from here, over NBD with TLS.
@@ -14,6 +20,35 @@ import java.util.function.IntConsumer;
  * @param node what it is called there
  */
 record PeerDisk(Blocks blocks, String node) {
+  private static final Logger log = LoggerFactory.getLogger(PeerDisk.class);
+
+  /** A guest stands still while its QEMU connects, which without this has no limit. */
+  private static final int OPEN_SECONDS = 10;
+
+  private static final int GREETING_MAX = 1024;
+
+  /** Finds a port that is closed to this node before a guest has to stand still for it. */
+  static void requireListening(Mirrors.Peer peer) throws IOException {
+    try (Socket probe = new Socket()) {
+      probe.connect(new InetSocketAddress(peer.address(), peer.port()), OPEN_SECONDS * 1000);
+      // Until the server has let go: QEMU 7.2 hangs when it is to stop one that still greets
+      // somebody.
+      probe.setSoTimeout(OPEN_SECONDS * 1000);
+      probe.shutdownOutput();
+      var greeting = probe.getInputStream().readNBytes(GREETING_MAX);
+    } catch (IOException closed) {
+      throw new IOException(
+          "node '"
+              + peer.name()
+              + "' is not reached at port "
+              + peer.port()
+              + " ("
+              + closed.getMessage()
+              + "): is a firewall between the nodes?",
+          closed);
+    }
+  }
+
   /**
    * Connects.
    *
@@ -29,7 +64,12 @@ record PeerDisk(Blocks blocks, String node) {
     disk.put("export", export);
     disk.put("tls-creds", Mirrors.TLS);
     disk.put("tls-hostname", peer.name());
+    disk.put("open-timeout", OPEN_SECONDS);
     blocks.add(disk);
+    Optional<ProcessHandle> qemu = blocks.process();
+    if (qemu.isEmpty() || !TcpTimeouts.set(qemu.get().pid(), peer.port())) {
+      log.warn("the connection of '{}' to node {} has no time limit", node, peer.name());
+    }
   }
 
   /**

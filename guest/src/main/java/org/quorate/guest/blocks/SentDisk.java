@@ -68,6 +68,7 @@ public final class SentDisk {
       BooleanSupplier there,
       IntConsumer percent)
       throws IOException, InterruptedException {
+    PeerDisk.requireListening(peer);
     if (bytesPerSecond == 0) {
       send(peer, export, there, percent);
     } else {

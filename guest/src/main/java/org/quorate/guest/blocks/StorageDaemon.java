@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.quorate.guest.process.PidFile;
+import org.quorate.guest.process.QemuProcess;
 import org.quorate.storage.process.Program;
 
 /** QEMU's block layer without a guest; it ends with this. */
 public final class StorageDaemon implements AutoCloseable {
   private static final Duration START = Duration.ofSeconds(30);
-  private static final int QUIT_SECONDS = 30;
+  private static final Duration QUIT = Duration.ofSeconds(30);
   private static final String DIRECTORY = "blocks-";
   private static final String MONITOR = "qmp";
   private static final String PID = "pid";
@@ -80,13 +80,12 @@ public final class StorageDaemon implements AutoCloseable {
     Path pid = directory.resolve(PID);
     Optional<ProcessHandle> process = PidFile.end(pid, pid.toString());
     try {
-      if (process.isPresent()) {
-        var unused = process.get().onExit().get(QUIT_SECONDS, TimeUnit.SECONDS);
+      // Not onExit(): for what is not its child the JDK looks only every 300 ms or less often.
+      if (process.isPresent() && !QemuProcess.awaitEnd(process.get(), QUIT)) {
+        process.get().destroyForcibly();
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-    } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException hung) {
-      process.ifPresent(ProcessHandle::destroyForcibly);
     }
     for (String name : List.of(MONITOR, PID)) {
       Files.deleteIfExists(directory.resolve(name));

@@ -184,6 +184,13 @@ public class ConfigStore {
     if (refused instanceof FileAlreadyExistsException) {
       return refused;
     }
+    if (String.valueOf(refused.getReason()).contains("Input/output error")) {
+      return new IOException(
+          "the cluster did not acknowledge the change of VM "
+              + vmid
+              + ", which may have been made (see 'pvecm status')",
+          refused);
+    }
     boolean readOnly =
         refused instanceof AccessDeniedException
             || String.valueOf(refused.getReason()).contains("Read-only");

@@ -39,11 +39,13 @@ public final class Contact {
    */
   public synchronized Incoming.Decision decide(
       Incoming.Qemu qemu, Incoming.File file, boolean quorate, long nowMs) {
-    givenMs = file == Incoming.File.ELSEWHERE ? -1 : givenMs < 0 ? nowMs : givenMs;
+    givenMs = !file.isHere() ? -1 : givenMs < 0 ? nowMs : givenMs;
     boolean brought = file == Incoming.File.BROUGHT;
     Incoming.Decision decision =
-        Incoming.decide(
-            new Incoming.Seen(qemu, heardMs, givenMs, brought, quorate, remembers), nowMs);
+        file == Incoming.File.RELEASED && quorate
+            ? Incoming.released(qemu)
+            : Incoming.decide(
+                new Incoming.Seen(qemu, heardMs, givenMs, brought, quorate, remembers), nowMs);
     over |= decision == Incoming.Decision.KILL;
     return decision;
   }

@@ -76,10 +76,16 @@ public final class Incoming {
   /** Where the guest's configuration file is, as the target sees it. */
   public enum File {
     ELSEWHERE,
+    /** On another node, without the migration's lock: its source has given the migration up. */
+    RELEASED,
     /** Here, with the migration's lock. */
     GIVEN,
     /** Here, without it. */
-    BROUGHT
+    BROUGHT;
+
+    public boolean isHere() {
+      return this == GIVEN || this == BROUGHT;
+    }
   }
 
   private Incoming() {}
@@ -92,6 +98,14 @@ public final class Incoming {
       case GONE -> forgotten(seen, nowMs) ? Decision.FORGET : Decision.WAIT;
       case LOADING, SILENT -> silent ? Decision.KILL : Decision.WAIT;
       case COMPLETE -> complete(seen, silent, nowMs);
+    };
+  }
+
+  /** With quorum, and the file {@link File#RELEASED}: there is no source to wait for any more. */
+  static Decision released(Qemu qemu) {
+    return switch (qemu) {
+      case GONE, RUNNING -> Decision.FORGET;
+      case LOADING, COMPLETE, SILENT -> Decision.KILL;
     };
   }
 

@@ -70,6 +70,7 @@ import java.util.Map;
  * | SETTLE   | ENDED     | RELEASE  | no quorum and no QEMU: nothing can come up here
  * | RECLAIM  | DONE      | CONTINUE | the target's QEMU is gone
  * | RECLAIM  | UNKNOWN   | RECLAIM  | CONTINUE after {@link #SILENCE}: the target ended it by itself
+ * | RECLAIM  | GOING_ON  | RECLAIM  | post-copy: QEMU lets it run here again only when all is sent
  * | RECLAIM  | ELSEWHERE | SETTLE   | the target says that it owns the guest
  * | RECLAIM  | ENDED     | RELEASE  |
  * | CONTINUE | DONE      | RELEASE  |
@@ -83,6 +84,10 @@ import java.util.Map;
  * | RESUME   | ENDED     | ABANDON  | the target is silent, and there is no QEMU to take back
  * | QUIT     | DONE      | MOVED    |
  * | QUIT     | NOT_DONE  | MOVED    | its end is waited for by the node
+ * | QUIT     | GOING_ON  | QUIT     | post-copy: the rest of its memory follows
+ * | QUIT     | ENDED     | ABANDON  | post-copy: the connection ended, and with it the guest
+ * | ABANDON  | GOING_ON  | ABANDON  |
+ * | ABANDON  | ENDED     | ABANDON  | there is only tidying up left
  * | ABANDON  | DONE      | LEFT     |
  * | ABANDON  | NOT_DONE  | LEFT     |
  * | RELEASE  | DONE      | STAYED   |
@@ -154,6 +159,7 @@ public record Outgoing(Stage stage, String reason, long sinceMs) {
           from(
               RECLAIM,
               to(DONE, CONTINUE),
+              to(GOING_ON, RECLAIM),
               to(UNKNOWN, RECLAIM),
               to(ELSEWHERE, SETTLE),
               to(ENDED, RELEASE)),
@@ -170,8 +176,13 @@ public record Outgoing(Stage stage, String reason, long sinceMs) {
               to(UNKNOWN, RESUME),
               to(ELSEWHERE, ABANDON),
               to(ENDED, ABANDON)),
-          from(QUIT, to(DONE, MOVED), to(NOT_DONE, MOVED)),
-          from(ABANDON, to(DONE, LEFT), to(NOT_DONE, LEFT)),
+          from(QUIT, to(DONE, MOVED), to(NOT_DONE, MOVED), to(GOING_ON, QUIT), to(ENDED, ABANDON)),
+          from(
+              ABANDON,
+              to(DONE, LEFT),
+              to(NOT_DONE, LEFT),
+              to(GOING_ON, ABANDON),
+              to(ENDED, ABANDON)),
           from(RELEASE, to(DONE, STAYED), to(NOT_DONE, STAYED)));
 
   private static Map.Entry<Answer, Stage> to(Answer answer, Stage next) {
@@ -255,7 +266,9 @@ public record Outgoing(Stage stage, String reason, long sinceMs) {
           case ASK, SEND, WATCH, COMMIT, RESUME, QUIT, MOVED, STAYED, LEFT -> false;
         };
     String kept = reason.isEmpty() && failing ? why : reason;
-    return new Outgoing(next, kept, next == stage ? sinceMs : nowMs);
+    // While memory follows, the target is still told: its silence has not begun.
+    boolean begins = next != stage || (stage == RECLAIM && answer == GOING_ON);
+    return new Outgoing(next, kept, begins ? nowMs : sinceMs);
   }
 
   private Stage next(Answer answer, long nowMs) {
@@ -268,7 +281,7 @@ public record Outgoing(Stage stage, String reason, long sinceMs) {
     if (stage == ASK && next == stage && (cancelled || ms >= PATIENCE.toMillis())) {
       return RELEASE;
     }
-    if (stage == RECLAIM && next == stage && ms >= SILENCE.toMillis()) {
+    if (stage == RECLAIM && answer == UNKNOWN && ms >= SILENCE.toMillis()) {
       return CONTINUE;
     }
     if (stage == RESUME && next == stage && ms >= PATIENCE.toMillis()) {

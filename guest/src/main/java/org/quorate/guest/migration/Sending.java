@@ -5,7 +5,10 @@ public enum Sending {
   /** It never sent. */
   NONE,
   ACTIVE,
-  /** The target acknowledged everything; the guest is paused here. */
+  /**
+   * The target acknowledged everything, or with post-copy the rest follows; the guest is paused
+   * here.
+   */
   COMPLETED,
   /** It broke or was cancelled. */
   FAILED,

@@ -33,5 +33,10 @@ public enum Stage {
   /** Over: the guest is here. */
   STAYED,
   /** Over: the guest is not this node's any more, and it was not seen to run. */
-  LEFT
+  LEFT;
+
+  /** Whether it ends one of the two QEMUs, which waits while memory follows the guest. */
+  public boolean endsQemu() {
+    return this == RECLAIM || this == QUIT || this == ABANDON;
+  }
 }

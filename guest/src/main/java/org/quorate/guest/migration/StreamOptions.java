@@ -8,8 +8,10 @@ import java.util.Optional;
  * @param network the CIDR of the network to use; empty for the cluster's
  * @param compressed whether the memory is compressed on its way
  * @param encrypted whether it is, and both ends show who they are
+ * @param postCopy whether the guest may run before all of it has come
  */
-public record StreamOptions(Optional<String> network, boolean compressed, boolean encrypted) {
+public record StreamOptions(
+    Optional<String> network, boolean compressed, boolean encrypted, boolean postCopy) {
   /** Through the cluster's network, as it is. */
-  public static final StreamOptions USUAL = new StreamOptions(Optional.empty(), false, true);
+  public static final StreamOptions USUAL = new StreamOptions(Optional.empty(), false, true, false);
 }

@@ -17,6 +17,8 @@ import org.quorate.model.config.PropertyString;
  * @param compressed whether the memory is compressed on its way
  * @param encrypted whether the memory is encrypted on its way, and both nodes prove who they are
  * @param converges whether QEMU slows a guest down that changes its memory faster than it is sent
+ * @param postCopy whether the guest goes over after one pass through its memory, and the rest
+ *     follows
  */
 public record Terms(
     long bytesPerSecond,
@@ -26,7 +28,8 @@ public record Terms(
     TargetStorages storages,
     boolean compressed,
     boolean converges,
-    boolean encrypted) {
+    boolean encrypted,
+    boolean postCopy) {
   /** Proxmox VE's default of {@code migrate_downtime}. */
   public static final int DOWNTIME_MS = 100;
 
@@ -65,7 +68,7 @@ public record Terms(
 
   /** Terms for a guest whose disks both nodes have. */
   public Terms(long bytesPerSecond, int downtimeMs, Optional<String> network) {
-    this(bytesPerSecond, downtimeMs, network, false, TargetStorages.SAME, false, true, true);
+    this(bytesPerSecond, downtimeMs, network, false, TargetStorages.SAME, false, true, true, false);
   }
 
   /** The same, with disks that only the source has. */
@@ -76,7 +79,7 @@ public record Terms(
   /** The same, with disks that are copied to those storages. */
   public Terms withLocalDisks(TargetStorages to) {
     return new Terms(
-        bytesPerSecond, downtimeMs, network, true, to, compressed, converges, encrypted);
+        bytesPerSecond, downtimeMs, network, true, to, compressed, converges, encrypted, postCopy);
   }
 
   /** The same, as an administrator wants the memory to be sent. */
@@ -89,7 +92,8 @@ public record Terms(
         storages,
         compressing,
         converging,
-        encrypted);
+        encrypted,
+        postCopy);
   }
 
   /** The same, encrypted or not. */
@@ -102,12 +106,23 @@ public record Terms(
         storages,
         compressed,
         converges,
-        encrypting);
+        encrypting,
+        postCopy);
+  }
+
+  /** The same, with the rest of the memory following the guest. */
+  public Terms withPostCopy() {
+    if (localDisks || compressed) {
+      throw new InvalidInput(
+          "post-copy is for disks that both nodes see, and without compression: leave it out");
+    }
+    return new Terms(
+        bytesPerSecond, downtimeMs, network, false, storages, false, false, encrypted, true);
   }
 
   /** What the target must know of it. */
   public StreamOptions stream() {
-    return new StreamOptions(network, compressed, encrypted);
+    return new StreamOptions(network, compressed, encrypted, postCopy);
   }
 
   /**

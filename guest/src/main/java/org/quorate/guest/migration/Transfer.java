@@ -23,6 +23,12 @@ public record Transfer(
     long rounds,
     long downtimeMs,
     long totalMs) {
+  /** The status on both sides while, with post-copy, the rest of the memory follows the guest. */
+  public static final String FOLLOWING = "postcopy-active";
+
+  /** The status after the connection ended meanwhile: neither side has the whole guest. */
+  public static final String TORN = "postcopy-paused";
+
   private static final double KIB = 1024;
   private static final double MIB = KIB * KIB;
 
@@ -34,7 +40,7 @@ public record Transfer(
   /** What it means for the guest. */
   public Sending sending() {
     return switch (status) {
-      case "completed" -> Sending.COMPLETED;
+      case "completed", FOLLOWING, TORN -> Sending.COMPLETED;
       case "failed", "cancelled" -> Sending.FAILED;
       case "", "none" -> Sending.NONE;
       default -> Sending.ACTIVE;

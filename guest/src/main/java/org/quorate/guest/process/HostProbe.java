@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +27,19 @@ public final class HostProbe {
   private static final Pattern PART =
       Pattern.compile("(?m)^(?:  |name \")([A-Za-z0-9][A-Za-z0-9._-]*)");
 
+  private static final Map<Path, HostProbe> ALL = new ConcurrentHashMap<>();
+
   private final Path binary;
   private @Nullable Host known;
   private @Nullable FileTime knownFor;
 
-  public HostProbe(Path binary) {
+  private HostProbe(Path binary) {
     this.binary = binary;
+  }
+
+  /** The one of this process for that QEMU: asking it starts it three times. */
+  public static HostProbe of(Path binary) {
+    return ALL.computeIfAbsent(binary, HostProbe::new);
   }
 
   /**

@@ -12,7 +12,7 @@ public final class PidFile {
   private PidFile() {}
 
   /** The process of that id, which may be another program's by now; empty when there is none. */
-  static Optional<ProcessHandle> process(Path file) throws IOException {
+  public static Optional<ProcessHandle> process(Path file) throws IOException {
     try {
       String text = Files.readString(file).strip();
       return text.matches("[1-9][0-9]{0,9}")

@@ -153,13 +153,20 @@ public final class QemuProcess {
   /** Waits for its end; false when the time is up. */
   public boolean awaitEnd(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
+    Polling polling = new Polling(POLL);
     while (alive()) {
       if (System.nanoTime() - end >= 0) {
         return false;
       }
-      Thread.sleep(POLL);
+      polling.pause();
     }
     return true;
+  }
+
+  /** As {@link #awaitEnd(Duration)}, for another of QEMU's programs. */
+  public static boolean awaitEnd(ProcessHandle program, Duration limit)
+      throws InterruptedException {
+    return new QemuProcess(program).awaitEnd(limit);
   }
 
   /** Memory of the host that it uses, in bytes; 0 when it ended. */

@@ -2,6 +2,7 @@ package org.quorate.guest.qemu;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
@@ -19,13 +20,17 @@ final class NetworkDisk {
   private static final Pattern RBD =
       Pattern.compile("rbd:([^/:@]+)/(?:([^/:@]+)/)?([^/:@]+):id=([^:]+):conf=([^:]+)");
 
+  private static final Pattern NFS = Pattern.compile("nfs://([^/]+)(/.+)");
+
   /** QEMU names what has no file by its options. */
   private static final String OPTIONS = "json:";
 
   private NetworkDisk() {}
 
   static boolean isOne(String address) {
-    return address.startsWith("iscsi:") || address.startsWith("rbd:");
+    return address.startsWith("iscsi:")
+        || address.startsWith("rbd:")
+        || address.startsWith("nfs://");
   }
 
   /** What {@code blockdev-add} needs for it. */
@@ -42,6 +47,19 @@ final class NetworkDisk {
       image.put("user", rbd.group(4));
       image.put("conf", rbd.group(5));
       return image;
+    }
+    Matcher nfs = NFS.matcher(address);
+    if (nfs.matches()) {
+      return new TreeMap<>(
+          Map.of(
+              "driver",
+              "nfs",
+              "server.type",
+              "inet",
+              "server.host",
+              nfs.group(1),
+              "path",
+              nfs.group(2)));
     }
     Matcher m = ISCSI.matcher(address);
     if (!m.matches()) {

@@ -39,6 +39,11 @@ public final class QmpClient implements AutoCloseable {
   /** Events kept for {@link #await}; older ones are dropped. */
   private static final int MAX_EVENTS = 1000;
 
+  static { // The JSON library's first work takes seconds on a slow host, which is no silence of
+           // QEMU's.
+    var unused = QmpMessage.JSON.readTree(QmpMessage.JSON.writeValueAsString(Map.of("id", 1)));
+  }
+
   private final SocketChannel channel;
   private final Map<Long, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
   private final CompletableFuture<Boolean> greeting = new CompletableFuture<>();

@@ -44,4 +44,18 @@ class ContactTest {
     assertThat(contact.decide(Qemu.COMPLETE, File.GIVEN, true, 2 * SETTLED + 1))
         .isEqualTo(Decision.RESUME);
   }
+
+  @Test
+  void aMigrationThatItsSourceGaveUpIsNotWaitedFor() {
+    Contact contact = new Contact(true, 0);
+    Incoming.File released = Incoming.File.RELEASED;
+    assertThat(contact.decide(Incoming.Qemu.COMPLETE, released, false, 1))
+        .as("without quorum what is seen may be old")
+        .isEqualTo(Incoming.Decision.WAIT);
+    assertThat(contact.decide(Incoming.Qemu.COMPLETE, released, true, 2))
+        .isEqualTo(Incoming.Decision.KILL);
+    assertThat(contact.hears(3)).isFalse();
+    assertThat(contact.decide(Incoming.Qemu.GONE, released, true, 4))
+        .isEqualTo(Incoming.Decision.FORGET);
+  }
 }

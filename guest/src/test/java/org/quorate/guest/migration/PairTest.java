@@ -15,7 +15,8 @@ import org.quorate.guest.migration.Incoming.Qemu;
  * lost, quorum comes and goes, the target's QEMU dies or does not let the guest run, its last word
  * stays away, the source's node is lost and its guest recovered. At no moment do both sides run the
  * guest, and the one that runs has its newest memory; when the faults are over exactly one runs,
- * unless the QEMU that held it was killed.
+ * unless the QEMU that held it was killed. A disk goes along ({@link PairDisks}): it never lacks a
+ * block, and in the end there is one.
  */
 class PairTest {
   /** What may happen between two steps. */
@@ -38,10 +39,13 @@ class PairTest {
     LAST_WORD_LATE,
     CANCEL,
     RENAME_UNKNOWN,
-    SOURCE_LOST
+    SOURCE_LOST,
+    SOURCE_REBOOTS,
+    TARGET_REBOOTS
   }
 
   private static final class World {
+    final PairDisks disks = new PairDisks();
     long now;
     boolean fileThere;
 
@@ -100,6 +104,13 @@ class PairTest {
     void look() {
       boolean targetRuns = target == Qemu.RUNNING;
       assertThat(sourceRuns && sourceQemu && targetRuns).as("both run: %s", this).isFalse();
+      disks.write(atSource(), targetRuns);
+      if (targetApi && !mark && targetQuorate()) {
+        disks.targetLooks(fileThere);
+      }
+      if (!outgoingMark && quorum) {
+        disks.sourceLooks(fileThere);
+      }
     }
 
     /** The effect of a call happens; its answer may get lost. */
@@ -147,6 +158,9 @@ class PairTest {
         case CONTINUE -> goOn();
         case RESUME -> resume();
         case QUIT, ABANDON -> {
+          if (stage == Stage.QUIT) {
+            disks.free();
+          }
           sourceQemu = false;
           yield Answer.DONE;
         }
@@ -164,6 +178,7 @@ class PairTest {
       if (!reaches()) {
         return Answer.NOT_DONE;
       }
+      disks.makeRoom();
       target = Qemu.LOADING;
       mark = true;
       contact = new Contact(true, now);
@@ -206,6 +221,7 @@ class PairTest {
       if (sending == Sending.ACTIVE && target == Qemu.LOADING) {
         sourceRuns = false;
         target = Qemu.COMPLETE;
+        disks.finish();
       }
     }
 
@@ -218,13 +234,14 @@ class PairTest {
         machine = null;
         fileThere = true;
         brought = true;
+        disks.unlock();
         crashed = true;
       }
     }
 
     private Incoming.File file() {
       return !seesFile()
-          ? Incoming.File.ELSEWHERE
+          ? (disks.isLocked() ? Incoming.File.ELSEWHERE : Incoming.File.RELEASED)
           : brought ? Incoming.File.BROUGHT : Incoming.File.GIVEN;
     }
 
@@ -235,6 +252,7 @@ class PairTest {
       if (!Outgoing.mayCommit(told, now) && !heard()) {
         return Answer.NOT_DONE;
       }
+      disks.note();
       fileThere = true;
       boolean unknown = renameUnknown;
       renameUnknown = false;
@@ -273,6 +291,7 @@ class PairTest {
         target = Qemu.GONE;
         forgotten();
       }
+      disks.discard();
       return true;
     }
 
@@ -356,6 +375,9 @@ class PairTest {
         case FORGET -> {
           // Nobody came for it: the guest starts from its disks.
           crashed |= fileThere && target == Qemu.GONE && !sourceAsksInTime();
+          if (target == Qemu.GONE && !seesFile()) {
+            disks.discard();
+          }
           forgotten();
         }
       }
@@ -431,6 +453,19 @@ class PairTest {
         case CANCEL -> machine = machine == null ? null : machine.cancelled(now);
         case RENAME_UNKNOWN -> renameUnknown = true;
         case SOURCE_LOST -> sourceLost();
+        case SOURCE_REBOOTS -> {
+          breaks();
+          crashed |= !ran;
+          sourceQemu = false;
+          outgoingMark = false;
+          machine = null;
+        }
+        case TARGET_REBOOTS -> {
+          crashed |= fileThere || sending == Sending.COMPLETED;
+          target = Qemu.GONE;
+          forgotten();
+          breaks();
+        }
       }
     }
 
@@ -474,6 +509,9 @@ class PairTest {
   void neverBothAndInTheEndOne(@ForAll @Size(max = 40) List<Fault> faults) {
     World world = after(faults);
     boolean target = world.target == Qemu.RUNNING;
+    if (!world.brought) {
+      world.disks.requireOne(world.fileThere);
+    }
     if (world.crashed) {
       return; // a crash, not a failed migration
     }

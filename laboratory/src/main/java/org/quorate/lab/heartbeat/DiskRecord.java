@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -21,6 +22,8 @@ import java.util.Optional;
  */
 public record DiskRecord(String boot, long counter, long realNs, long bootNumber, long violations) {
   private static final int SECTOR = 512;
+  private static final int RING_START = 2048;
+  private static final int RING_SECTORS = 8192;
   private static final int SUMMED = 104;
   private static final int FNV_START = 0x811c9dc5;
   private static final int FNV_PRIME = 0x01000193;
@@ -35,6 +38,16 @@ public record DiskRecord(String boot, long counter, long realNs, long bootNumber
       file.readFully(start);
     }
     return parse(start);
+  }
+
+  /**
+   * An earlier record, from the ring of the last 8192; empty when that block is not what was
+   * written.
+   */
+  public static Optional<DiskRecord> inRing(byte[] image, long counter) {
+    int at = (int) (RING_START + counter % RING_SECTORS) * SECTOR;
+    return parse(Arrays.copyOfRange(image, at, at + 2 * SECTOR))
+        .filter(record -> record.counter == counter);
   }
 
   /** Reads the first two sectors. */

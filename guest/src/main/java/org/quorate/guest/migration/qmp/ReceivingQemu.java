@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.Transfer;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
@@ -38,16 +40,15 @@ public final class ReceivingQemu {
    *
    * @param identity this node's key and certificate, for a peer with one of the cluster; QEMU has
    *     read them when this returns. Empty for whoever comes first, and plain text
-   * @param compressed whether the source compresses what it sends
    */
-  public StreamAddress listen(String address, Optional<TlsDirectory> identity, boolean compressed)
+  public StreamAddress listen(
+      String address, Optional<TlsDirectory> identity, StreamOptions options)
       throws IOException, InterruptedException {
     if (identity.isPresent()) {
       identity.get().offer(qmp, TLS, "server");
     }
-    qmp.execute(
-        "migrate-set-capabilities", Map.of("capabilities", capabilities(compressed)), LIMIT);
-    if (compressed) {
+    qmp.execute("migrate-set-capabilities", Map.of("capabilities", capabilities(options)), LIMIT);
+    if (options.compressed()) {
       qmp.execute("migrate-set-parameters", SendingQemu.COMPRESSION, LIMIT);
     }
     qmp.execute(
@@ -78,12 +79,13 @@ public final class ReceivingQemu {
    * are taken when the guest shall run, not when it is loaded: until the source gives it away, it
    * must be able to run on. Later QEMUs always do so and may drop the word.
    */
-  private List<Map<String, Object>> capabilities(boolean compressed)
+  private List<Map<String, Object>> capabilities(StreamOptions options)
       throws IOException, InterruptedException {
     List<Map<String, Object>> wanted = new ArrayList<>();
     wanted.add(SendingQemu.on("return-path"));
     wanted.add(SendingQemu.on("events"));
-    wanted.add(SendingQemu.with(SendingQemu.COMPRESSING, compressed));
+    wanted.add(SendingQemu.with(SendingQemu.COMPRESSING, options.compressed()));
+    wanted.add(SendingQemu.with(SendingQemu.POST_COPY, options.postCopy()));
     for (JsonNode known : qmp.execute("query-migrate-capabilities", LIMIT)) {
       if (known.path("capability").asString("").equals(LATE_LOCKS)) {
         wanted.add(SendingQemu.on(LATE_LOCKS));
@@ -172,8 +174,12 @@ public final class ReceivingQemu {
   /** What it is doing. */
   public Incoming.Qemu look() throws IOException, InterruptedException {
     String state = qmp.execute("query-status", LIMIT).path("status").asString("");
-    String stream = qmp.execute("query-migrate", LIMIT).path("status").asString("");
-    return seen(state, stream);
+    return seen(state, stream());
+  }
+
+  /** QEMU's word for how far the stream is. */
+  public String stream() throws IOException, InterruptedException {
+    return qmp.execute("query-migrate", LIMIT).path("status").asString("");
   }
 
   /**
@@ -184,7 +190,9 @@ public final class ReceivingQemu {
     if (state.equals("running")) {
       return Incoming.Qemu.RUNNING;
     }
-    boolean loaded = stream.equals("completed") && !state.equals("inmigrate");
+    boolean loaded =
+        (stream.equals("completed") || stream.equals(Transfer.FOLLOWING))
+            && !state.equals("inmigrate");
     return loaded ? Incoming.Qemu.COMPLETE : Incoming.Qemu.LOADING;
   }
 

@@ -31,6 +31,8 @@ public final class SendingQemu {
   static final Map<String, Object> COMPRESSION =
       Map.of("multifd-channels", 2, "multifd-compression", "zstd");
 
+  static final String POST_COPY = "postcopy-ram";
+
   private static final Duration DIRTY_POLL = Duration.ofMillis(100);
   private static final int DIRTY_LOOKS = 50;
 
@@ -62,6 +64,7 @@ public final class SendingQemu {
                 on("events"),
                 // The guest stands still then, and its disks can be finished.
                 with("pause-before-switchover", terms.localDisks()),
+                with(POST_COPY, terms.postCopy()),
                 with(COMPRESSING, terms.compressed()))),
         LIMIT);
     qmp.execute(
@@ -73,6 +76,8 @@ public final class SendingQemu {
             identity.isPresent() ? target.value() : "",
             "max-bandwidth",
             terms.bytesPerSecond() > 0 ? terms.bytesPerSecond() : UNLIMITED,
+            "max-postcopy-bandwidth",
+            terms.bytesPerSecond(),
             "downtime-limit",
             terms.firstDowntimeMs()),
         LIMIT);
@@ -120,6 +125,13 @@ public final class SendingQemu {
       }
     }
     throw new IOException("QEMU does not say how much of its memory the VM changes");
+  }
+
+  /**
+   * Stops the guest for good and sends its devices; what the target lacks of its memory follows.
+   */
+  public void startPostCopy() throws IOException, InterruptedException {
+    qmp.execute("migrate-start-postcopy", LIMIT);
   }
 
   /** Permits a longer stand-still. */

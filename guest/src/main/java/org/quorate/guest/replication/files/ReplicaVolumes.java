@@ -12,6 +12,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.node.Storages;
@@ -135,7 +136,12 @@ final class ReplicaVolumes implements ReplicaStore {
     DurableFile.sync(storages.path(isOnTop(volume) ? volume : arriving(volume)));
   }
 
-  /** The changes of a device are marked by the guest's QEMU alone. */
+  /** Of thin LVM only the guest's QEMU marks them. */
   @Override
-  public void mark(CopiedDisk disk, String bitmap) {}
+  public void mark(CopiedDisk disk, String bitmap) throws IOException {
+    Optional<VolumeChanges> changes = storages.changes(disk.volume());
+    if (changes.isPresent()) {
+      changes.get().mark(bitmap);
+    }
+  }
 }

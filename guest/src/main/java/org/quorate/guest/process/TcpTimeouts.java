@@ -1,0 +1,129 @@
+package org.quorate.guest.process;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_CHAR;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteOrder;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Has the kernel end a connection of QEMU's whose other end fell silent. QEMU has no option for
+ * that, and when it waits for a disk on such a connection, neither its guest runs nor its monitor
+ * answers. Source: pidfd_getfd(2), tcp(7).
+ */
+public final class TcpTimeouts {
+  /** A storage on the other side that takes nothing for so long ends the connection too. */
+  private static final int SILENCE_SECONDS = 30;
+
+  private static final int PROBE_SECONDS = 3;
+
+  private static final long PIDFD_OPEN = 434;
+  private static final long PIDFD_GETFD = 438;
+  private static final int AF_INET = 2;
+  private static final int AF_INET6 = 10;
+  private static final int ADDRESS_BYTES = 128;
+
+  /** Level, name and value of SO_KEEPALIVE, TCP_KEEPIDLE, TCP_KEEPINTVL and TCP_USER_TIMEOUT. */
+  private static final int[][] OPTIONS = {
+    {1, 9, 1}, {6, 4, PROBE_SECONDS}, {6, 5, PROBE_SECONDS}, {6, 18, SILENCE_SECONDS * 1000}
+  };
+
+  private static final MethodHandle SYSCALL =
+      function(
+          "syscall",
+          FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+          Linker.Option.firstVariadicArg(1));
+  private static final MethodHandle PEER =
+      function("getpeername", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
+  private static final MethodHandle SET =
+      function(
+          "setsockopt",
+          FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+  private static final MethodHandle CLOSE =
+      function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+
+  private TcpTimeouts() {}
+
+  private static MethodHandle function(
+      String name, FunctionDescriptor type, Linker.Option... options) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
+  }
+
+  private static int call(MethodHandle function, Object... arguments) {
+    try {
+      return (int) function.invokeWithArguments(arguments);
+    } catch (Throwable impossible) { // a downcall throws only when its arguments have wrong types
+      throw new AssertionError(impossible);
+    }
+  }
+
+  /**
+   * Sets them on a process's connections to a port.
+   *
+   * @return whether there was one; a kernel may forbid this even to root
+   */
+  public static boolean set(long pid, int port) throws IOException {
+    boolean found = false;
+    int process = call(SYSCALL, PIDFD_OPEN, pid, 0L, 0L);
+    try (DirectoryStream<Path> open =
+        Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"), TcpTimeouts::isSocket)) {
+      for (Path descriptor : open) {
+        int socket =
+            call(
+                SYSCALL,
+                PIDFD_GETFD,
+                (long) process,
+                Long.parseLong(String.valueOf(descriptor.getFileName())),
+                0L);
+        found |= setOn(socket, port);
+        call(CLOSE, socket);
+      }
+    } finally {
+      call(CLOSE, process);
+    }
+    return found;
+  }
+
+  private static boolean isSocket(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString().startsWith("socket:");
+    } catch (IOException closed) {
+      return false;
+    }
+  }
+
+  private static boolean setOn(int socket, int port) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment peer = arena.allocate(ADDRESS_BYTES, Long.BYTES);
+      call(PEER, socket, peer, arena.allocateFrom(JAVA_INT, ADDRESS_BYTES));
+      int family = peer.get(JAVA_CHAR, 0);
+      boolean set =
+          (family == AF_INET || family == AF_INET6)
+              && peer.get(JAVA_CHAR.withOrder(ByteOrder.BIG_ENDIAN), 2) == port;
+      for (int[] option : OPTIONS) {
+        set =
+            set
+                && call(
+                        SET,
+                        socket,
+                        option[0],
+                        option[1],
+                        arena.allocateFrom(JAVA_INT, option[2]),
+                        Integer.BYTES)
+                    == 0;
+      }
+      return set;
+    }
+  }
+}

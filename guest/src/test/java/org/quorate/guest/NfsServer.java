@@ -1,0 +1,78 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.quorate.storage.block.Programs;
+
+/**
+ * Debian's nfs-ganesha with its port mapper, in a network of their own that only this machine
+ * reaches.
+ */
+final class NfsServer implements AutoCloseable {
+  /** Its lines of storage.cfg. */
+  static final String OPTIONS = "\tserver 10.94.8.2\n\texport /srv\n\tcontent images\n";
+
+  private static final String CONFIG =
+      """
+      NFS_CORE_PARAM { Protocols = 3; Enable_NLM = false; Enable_RQUOTA = false; }
+      NFSv4 { Graceless = true; RecoveryRoot = /run/ganesha; }
+      EXPORT {
+        Export_Id = 1; Path = /srv; Protocols = 3; Access_Type = RW; Squash = No_Root_Squash;
+        SecType = sys; FSAL { Name = VFS; }
+      }
+      """;
+
+  /**
+   * Its files lie in memory and go with it. Arguments: the configuration, and the test's process.
+   */
+  private static final String START =
+      """
+      set -e
+      mount -t tmpfs run /run && mount -t tmpfs files /srv && mkdir /run/ganesha /run/rpcbind
+      ip link set lo up
+      ip link add qnfs1 type veth peer name qnfs0 netns "$2"
+      ip addr add 10.94.8.2/30 dev qnfs1 && ip link set qnfs1 up
+      nsenter -t "$2" -n sh -c 'ip addr add 10.94.8.1/30 dev qnfs0 && ip link set qnfs0 up'
+      exec unshare --pid --fork --kill-child sh -c 'rpcbind && exec ganesha.nfsd -F -L STDERR -f "$0"' "$1"
+      """;
+
+  private final Process program;
+
+  /** Returns when it serves. */
+  NfsServer(Path dir) throws IOException, InterruptedException {
+    Path config = Files.writeString(dir.resolve("ganesha.conf"), CONFIG);
+    Path log = dir.resolve("ganesha.log");
+    program =
+        new ProcessBuilder(
+                "unshare",
+                "--net",
+                "--mount",
+                "sh",
+                "-c",
+                START,
+                "sh",
+                config.toString(),
+                "" + ProcessHandle.current().pid())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    for (int tries = 600; !Files.readString(log).contains("NFS SERVER INITIALIZED"); tries--) {
+      if (program.waitFor(100, TimeUnit.MILLISECONDS) || tries == 0) {
+        program.destroyForcibly();
+        throw new IOException(Files.readString(log));
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      Programs.REAL.run(List.of("ip", "link", "delete", "qnfs0"));
+    } finally {
+      program.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package org.quorate.guest.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.quorate.guest.diskmove.Leftover;
+import org.quorate.guest.diskmove.Leftover.Whereabouts;
+
+/** A disk that only the source has, and its copy, in the world of {@link PairTest}. */
+final class PairDisks {
+  private static final int NONE = -2;
+  private static final int EMPTY = -1;
+
+  /** How many writes the guest was told are done, and how many of them each volume has. */
+  private int written;
+
+  private int source;
+  private int copy = NONE;
+
+  /** The notes on the two nodes' disks. */
+  private boolean leaving;
+
+  private boolean arriving;
+
+  /** Whether the copy has the name that the configuration knows. */
+  private boolean named;
+
+  private boolean locked = true;
+
+  void makeRoom() {
+    copy = EMPTY;
+    arriving = true;
+  }
+
+  /** The guest stands still, and the mirror ends. */
+  void finish() {
+    copy = copy == NONE ? NONE : source;
+  }
+
+  void note() {
+    leaving = true;
+  }
+
+  boolean isLocked() {
+    return locked;
+  }
+
+  void unlock() {
+    locked = false;
+  }
+
+  void discard() {
+    copy = arriving ? NONE : copy;
+    arriving = false;
+  }
+
+  void free() {
+    source = leaving ? NONE : source;
+    leaving = false;
+  }
+
+  void write(boolean onSource, boolean onTarget) {
+    if (onSource) {
+      assertThat(source).as("what the guest reads on the source").isEqualTo(written);
+      source = ++written;
+    }
+    if (onTarget) {
+      assertThat(copy).as("what the guest reads on the target").isEqualTo(written);
+      copy = ++written;
+    }
+    assertThat(Math.max(source, copy)).as("a volume has every block").isEqualTo(written);
+  }
+
+  private Whereabouts guest(boolean here) {
+    if (here) {
+      return locked ? Whereabouts.HERE_MOVING : Whereabouts.HERE;
+    }
+    return locked ? Whereabouts.AWAY_MOVING : named ? Whereabouts.AWAY_WITH_COPY : Whereabouts.AWAY;
+  }
+
+  void targetLooks(boolean fileThere) {
+    switch (arriving ? Leftover.arriving(guest(fileThere)) : Leftover.WAIT) {
+      case NAME -> {
+        assertThat(copy).as("what is named is whole").isEqualTo(written);
+        named = true;
+        locked = false;
+        arriving = false;
+      }
+      case FORGET -> arriving = false;
+      case FREE -> discard();
+      case WAIT -> {}
+    }
+  }
+
+  void sourceLooks(boolean fileThere) {
+    locked &= fileThere; // a daemon unlocks its guest whose move is over
+    switch (Leftover.left(guest(!fileThere))) {
+      case NAME, FORGET -> leaving = false;
+      case FREE -> free();
+      case WAIT -> {}
+    }
+  }
+
+  void requireOne(boolean fileThere) {
+    assertThat(List.of(source, copy))
+        .as("one volume, where the guest is")
+        .isEqualTo(fileThere ? List.of(NONE, written) : List.of(written, NONE));
+    assertThat(named).isEqualTo(fileThere);
+  }
+}
