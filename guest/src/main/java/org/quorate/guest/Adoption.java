@@ -22,6 +22,7 @@ record Adoption(
 
   /** Looks after those that run, and tidies up after those that ended. */
   void run() throws IOException, InterruptedException {
+    Thread.ofPlatform().daemon().name("uploads").start(this::sweep); // a storage may hang
     makings.look();
     for (VmId vmid : at.store().local()) {
       if (at.marks().has(vmid)) {
@@ -54,9 +55,28 @@ record Adoption(
         () -> {
           makings.look();
           begun.look();
+          releaseStorages();
         });
     backups.letGo();
     at.replicas().restart();
+  }
+
+  private void sweep() {
+    try {
+      at.storages().sweep();
+    } catch (IOException later) {
+      log.warn("uploads that broke off stay until the next one: {}", later.getMessage());
+    }
+  }
+
+  private void releaseStorages() {
+    try {
+      if (makings.cluster().quorate()) {
+        at.storages().release();
+      }
+    } catch (IOException later) {
+      log.warn("storages that were removed stay mounted: {}", later.getMessage());
+    }
   }
 
   /** What becomes of a guest that an operation has locked. */

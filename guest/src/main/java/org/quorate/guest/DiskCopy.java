@@ -62,7 +62,7 @@ final class DiskCopy {
                 () -> new Refused(key + ": volume '" + from + "' does not exist on this node"));
     DiskFormat wanted =
         format.isPresent() ? format.get() : at.storages().format(target, source.format());
-    Volume made = at.storages().allocate(target, owner, wanted, source.size());
+    Volume made = new GuestDisks(at).allocate(target, owner, wanted, source.size(), progress);
     allocated.add(made.id());
     progress.line(key + ": copying '" + from + "' to '" + made.id() + "', " + source.size());
     at.storages().activate(from);

@@ -53,7 +53,7 @@ public final class DiskImport {
       DiskFormat nearest = image.format().equals("raw") ? DiskFormat.RAW : DiskFormat.QCOW2;
       DiskFormat wanted = format.isPresent() ? format.get() : at.storages().format(target, nearest);
       NewDisks fresh = NewDisks.of(at, vmid);
-      Volume made = at.storages().allocate(target, vmid, wanted, size);
+      Volume made = new GuestDisks(at).allocate(target, vmid, wanted, size, progress);
       boolean done = false;
       try {
         fresh.add(made.id());

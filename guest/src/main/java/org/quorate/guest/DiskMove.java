@@ -74,7 +74,7 @@ final class DiskMove {
     requireKept(drive, "move it");
     DiskFormat wanted =
         format.isPresent() ? format.get() : at.storages().format(target, old.format());
-    Volume made = at.storages().allocate(target, vmid, wanted, old.size());
+    Volume made = new GuestDisks(at).allocate(target, vmid, wanted, old.size(), progress);
     allocated.add(made.id());
     at.storages().activate(made.id());
     progress.line(

@@ -12,8 +12,14 @@ import java.util.TreeMap;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Storage;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 
 /** The volumes that a guest's configuration names, and how they go. */
@@ -89,6 +95,42 @@ final class GuestDisks {
       return PropertyString.parse(value, "file").get("file").map(VolumeId::parse);
     } catch (InvalidInput broken) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Makes an empty disk after a look at the storage's room. Thin disks may promise more than there
+   * is, which is told; a full storage is refused.
+   */
+  Volume allocate(StorageId storage, VmId vmid, DiskFormat format, DiskSize size, Progress progress)
+      throws IOException, InterruptedException {
+    Storage.Space space = space(at.storages().definition(storage));
+    long free = space.available() >> 20;
+    if (space.total() > 0 && free == 0) {
+      throw new Refused("storage '" + storage + "' is full: make room there, or use another one");
+    }
+    if (space.total() > 0 && size.bytes() > space.available()) {
+      // Told, not counted: clients take a task that ends with warnings for one that failed.
+      progress.line(
+          "WARN: storage '"
+              + storage
+              + "' has "
+              + free
+              + " MiB free, less than this disk of "
+              + size
+              + " may come to need");
+    }
+    return at.storages().allocate(storage, vmid, format, size);
+  }
+
+  /**
+   * None where that says nothing of new disks: a Ceph without a manager makes them all the same.
+   */
+  private Storage.Space space(StorageDefinition storage) {
+    try {
+      return storage.offersLuns() ? Storage.Space.NONE : at.storages().space(storage);
+    } catch (IOException unknown) {
+      return Storage.Space.NONE;
     }
   }
 

@@ -109,7 +109,8 @@ final class GuestEdit {
         Volume volume =
             disk.seed()
                 ? at.storages().seed(disk.storage(), vmid, disk.format(), disk.size())
-                : at.storages().allocate(disk.storage(), vmid, disk.format(), disk.size());
+                : new GuestDisks(at)
+                    .allocate(disk.storage(), vmid, disk.format(), disk.size(), progress);
         if (!isNamed(before, volume.id())) {
           allocated.add(volume.id());
         }

@@ -21,6 +21,7 @@ import org.quorate.guest.migration.Outgoing;
 import org.quorate.guest.migration.Sending;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.Terms;
+import org.quorate.guest.migration.Transfer;
 import org.quorate.guest.migration.files.Marks.Mark;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.Room;
@@ -329,10 +330,12 @@ public final class LiveMigration {
         return;
       }
       Migration migration = new Migration(vmid, mark.id(), at.settings().node());
-      // Whether memory follows, QEMU tells when it matters.
-      Terms terms = new Terms(0, Terms.DOWNTIME_MS, Optional.empty()).withPostCopy();
+      Optional<Transfer> transfer = transfer(vmid);
+      Terms usual = new Terms(0, Terms.DOWNTIME_MS, Optional.empty());
+      Terms terms =
+          transfer.filter(Transfer::isPostCopy).isPresent() ? usual.withPostCopy() : usual;
       LoggedProgress progress = new LoggedProgress(vmid);
-      Sending sending = sending(vmid);
+      Sending sending = transfer.map(Transfer::sending).orElse(Sending.ENDED);
       progress.line("a migration to " + mark.other() + " was left: QEMU says " + sending);
       MigrationSource source =
           new MigrationSource(
@@ -343,12 +346,13 @@ public final class LiveMigration {
     }
   }
 
-  private Sending sending(VmId vmid) throws IOException, InterruptedException {
+  /** Empty without a QEMU. */
+  private Optional<Transfer> transfer(VmId vmid) throws IOException, InterruptedException {
     if (at.process(vmid).isEmpty()) {
-      return Sending.ENDED;
+      return Optional.empty();
     }
     try (QmpClient qmp = at.qmp(vmid)) {
-      return new SendingQemu(qmp).transfer().sending();
+      return Optional.of(new SendingQemu(qmp).transfer());
     }
   }
 }

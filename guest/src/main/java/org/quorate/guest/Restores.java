@@ -215,7 +215,8 @@ public final class Restores {
       throws IOException, InterruptedException {
     DiskFormat format =
         at.storages().format(storage, DirectoryLayout.format(drive.volume().orElseThrow()));
-    Volume made = at.storages().allocate(storage, vmid, format, size(archive, entry));
+    Volume made =
+        new GuestDisks(at).allocate(storage, vmid, format, size(archive, entry), progress);
     allocated.add(made.id());
     progress.line(drive.key() + ": restoring to '" + made.id() + "', " + made.size());
     String place =

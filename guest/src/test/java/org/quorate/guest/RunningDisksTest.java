@@ -165,6 +165,24 @@ class RunningDisksTest {
             .hasMessageContaining("No space left");
         assertThat(full.resolve("images")).isEmptyDirectory();
       }
+      List<String> told = new ArrayList<>();
+      Progress telling =
+          new Progress() {
+            @Override
+            public void line(String text) {
+              told.add(text);
+            }
+
+            @Override
+            public void warn(String text) {}
+          };
+      node.guests.create(new VmId(900_102), Map.of("scsi0", "other:1"), telling);
+      assertThat(told)
+          .contains(
+              "WARN: storage 'other' has 4 MiB free, less than this disk of 1G may come to need");
+      Files.write(full.resolve("filling"), new byte[4 << 20]);
+      assertThatThrownBy(() -> move("scsi0", "other", "raw", true))
+          .hasMessageContaining("'other' is full");
     } finally {
       var gone = Program.run(List.of("umount", "-l", full.toString()), Duration.ofSeconds(10));
     }

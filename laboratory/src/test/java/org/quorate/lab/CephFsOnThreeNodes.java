@@ -45,5 +45,12 @@ class CephFsOnThreeNodes {
     assertThat(LAB.record(guest).boot()).isEqualTo(boot);
     assertThat(LAB.record(guest).violations()).isZero();
     assertThat(type("node3", "pvesm list cephfs && pvesm list ceph-pool")).doesNotContain("vm-100");
+
+    assertThat(type("node3", "cat /proc/mounts")).contains("/mnt/pve/cephfs");
+    type("node1", "pvesm remove cephfs");
+    LAB.waitFor(
+        "the end of the mount",
+        LAB.node("node3"),
+        () -> !type("node3", "cat /proc/mounts").contains("/mnt/pve/cephfs"));
   }
 }

@@ -46,7 +46,7 @@ public record StorageDefinition(
   private static final Set<String> LUNS = Set.of("iscsi", "iscsidirect");
 
   /** Where they are mounted unless they say where. */
-  private static final Path MOUNTS = Path.of("/mnt/pve");
+  public static final Path MOUNTS = Path.of("/mnt/pve");
 
   /** A storage that says nothing of what it holds. */
   private static final List<String> DEFAULT_CONTENT =

@@ -161,7 +161,11 @@ class StorageTypesTest {
     Files.writeString(
         info, "36 35 0:49 / " + at.toString().replace(" ", "\\040") + " rw - nfs4 x rw\n");
     mounts.require(nfs);
+    mounts.release(List.of(at.resolve("a directory storage in it")));
     assertThat(called).hasSize(1);
+    mounts.release(List.of());
+    mounts.release(List.of());
+    assertThat(called).hasSize(2).endsWith("umount " + at);
     called.clear();
     mounts.require(
         definition(

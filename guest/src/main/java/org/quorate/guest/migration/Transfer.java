@@ -37,6 +37,11 @@ public record Transfer(
     return status.equals("pre-switchover");
   }
 
+  /** Whether the guest has gone over before all of its memory. */
+  public boolean isPostCopy() {
+    return status.equals(FOLLOWING) || status.equals(TORN);
+  }
+
   /** What it means for the guest. */
   public Sending sending() {
     return switch (status) {

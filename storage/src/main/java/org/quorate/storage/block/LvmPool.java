@@ -163,6 +163,9 @@ final class LvmPool implements Pool {
     } else {
       for (String[] row : report("lvs", "lv_size,data_percent", group + "/" + thinPool)) {
         long total = Long.parseLong(row[0]);
+        if (row.length < 2 || row[1].isBlank()) {
+          break; // a pool that is not active does not tell
+        }
         long used = Math.round(total * Double.parseDouble(row[1]) / PERCENT);
         return new Storage.Space(total, used, total - used);
       }

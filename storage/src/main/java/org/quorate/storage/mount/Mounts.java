@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.config.CephConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.block.Programs;
@@ -17,6 +19,9 @@ public final class Mounts {
   private final Path mountInfo;
   private final Path secrets;
   private final Path run;
+
+  /** Where network file systems were needed since this process began, until they are released. */
+  private final Set<Path> used = ConcurrentHashMap.newKeySet();
 
   /**
    * @param mountInfo normally {@code /proc/self/mountinfo}
@@ -42,6 +47,11 @@ public final class Mounts {
       return;
     }
     Path directory = storage.directory();
+    if (!own
+        && (directory.startsWith(StorageDefinition.MOUNTS)
+            || !isMounted(directory))) { // else it may be the administrator's mount
+      used.add(directory);
+    }
     if (isMounted(directory)) {
       return;
     }
@@ -58,6 +68,27 @@ public final class Mounts {
     } catch (IOException failed) {
       if (!isMounted(directory)) { // another call may have been first
         throw new IOException("storage '" + storage.id() + "': " + failed.getMessage(), failed);
+      }
+    }
+  }
+
+  /**
+   * Unmounts what no storage of this node needs any more. One that is in use stays until a later
+   * call.
+   *
+   * @param needed the directories of those that it has
+   */
+  public void release(List<Path> needed) {
+    for (Path directory : used) {
+      try {
+        if (needed.stream().noneMatch(other -> other.startsWith(directory))) {
+          if (isMounted(directory)) {
+            programs.run(List.of("umount", directory.toString()));
+          }
+          used.remove(directory);
+        }
+      } catch (IOException busy) {
+        continue;
       }
     }
   }

@@ -265,6 +265,15 @@ public final class Storages {
         : DiskFormat.RAW;
   }
 
+  /** Unmounts those that were removed or disabled. Call only while storage.cfg is the cluster's. */
+  public void release() throws IOException {
+    mounts.release(
+        config().storages().stream()
+            .filter(one -> one.refusal(node).isEmpty() && one.isDirectory())
+            .map(StorageDefinition::directory)
+            .toList());
+  }
+
   /** Removes what a daemon that died had begun to take in. */
   public void sweep() throws IOException {
     for (StorageDefinition definition : config().storages()) {
