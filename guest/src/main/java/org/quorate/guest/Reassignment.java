@@ -69,13 +69,15 @@ public final class Reassignment {
       }
       List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
       Note note = new Note(from.vmid(), from.key(), to.vmid(), to.key(), value, others);
+      at.store().write(from.vmid(), giver); // without quorum it is refused here, at once
       notes.write(note);
-      at.store().write(from.vmid(), without);
       Volume given;
       try {
+        at.store().write(from.vmid(), without);
         given = at.storages().give(disk, to.vmid());
       } catch (IOException | InvalidInput refused) {
         at.store().conclude(from.vmid(), giver);
+        notes.remove(note);
         throw refused;
       }
       at.store().conclude(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
