@@ -39,8 +39,8 @@ public final class QmpClient implements AutoCloseable {
   /** Events kept for {@link #await}; older ones are dropped. */
   private static final int MAX_EVENTS = 1000;
 
-  static { // The JSON library's first work takes seconds on a slow host, which is no silence of
-           // QEMU's.
+  // The JSON library's first work takes seconds on a slow host, which is no silence of QEMU's.
+  static {
     var unused = QmpMessage.JSON.readTree(QmpMessage.JSON.writeValueAsString(Map.of("id", 1)));
   }
 
