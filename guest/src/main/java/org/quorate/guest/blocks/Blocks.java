@@ -66,11 +66,14 @@ public final class Blocks {
 
   /** Removes a node, which is in use for a moment longer than its job; one that is gone is fine. */
   public void remove(String node) throws IOException, InterruptedException {
-    for (int tries = 1; nodes().contains(node); tries++) {
+    for (int tries = 1; true; tries++) {
       try {
         execute("blockdev-del", Map.of("node-name", node));
         return;
       } catch (QmpException inUse) {
+        if (!nodes().contains(node)) {
+          return;
+        }
         if (tries == REMOVE_TRIES) {
           throw inUse;
         }
