@@ -16,8 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.StorageId;
@@ -29,6 +31,7 @@ import org.quorate.storage.process.Program;
 
 /** Disks of guests in a real QEMU, in which only the firmware runs. */
 @Tag("lab")
+@Timeout(300)
 class RunningDisksTest {
   private static final VmId VM = new VmId(900_101);
 
@@ -165,6 +168,7 @@ class RunningDisksTest {
             .hasMessageContaining("No space left");
         assertThat(full.resolve("images")).isEmptyDirectory();
       }
+      anErrorThatQemuForgotIsMetAgain(full.resolve("copy"));
       List<String> told = new ArrayList<>();
       Progress telling =
           new Progress() {
@@ -190,6 +194,32 @@ class RunningDisksTest {
     write("scsi0", "-P 6 3M 1M");
     read("scsi0", "-P 5 1M 2M");
     read("scsi0", "-P 6 3M 1M");
+  }
+
+  private void anErrorThatQemuForgotIsMetAgain(Path copy) throws Exception {
+    Blocks blocks = node.at().blocks(VM);
+    blocks.start(
+        "full",
+        "drive-mirror",
+        Map.of(
+            "device",
+            "drive-scsi0",
+            "target",
+            copy.toString(),
+            "format",
+            "raw",
+            "sync",
+            "full",
+            "on-target-error",
+            "stop"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> blocks.execute("query-jobs", Map.of()).toString().contains("paused"));
+    blocks.whileStill(() -> {});
+    assertThatThrownBy(() -> blocks.await("full", percent -> {}))
+        .hasMessageContaining("No space left");
+    blocks.cancel("full");
+    Files.delete(copy);
   }
 
   @Test

@@ -218,11 +218,25 @@ public final class Blocks {
   private String stoppedBy(String id) throws IOException, InterruptedException {
     for (JsonNode job : execute("query-block-jobs", Map.of())) {
       String status = job.path("io-status").asString("ok");
-      if (job.path("device").asString("").equals(id) && !status.equals("ok")) {
-        return status.equals("nospace") ? "No space left on device" : "Input/output error";
+      if (job.path("device").asString("").equals(id)) {
+        if (!status.equals("ok")) {
+          return status.equals("nospace") ? "No space left on device" : "Input/output error";
+        }
+        if (job.path("paused").asBoolean(false)) {
+          meetErrorAgain(id);
+        }
       }
     }
     return "";
+  }
+
+  /** When a guest is let run, QEMU forgets why its jobs wait, and lets them wait on. */
+  private void meetErrorAgain(String id) throws IOException, InterruptedException {
+    try {
+      execute("job-resume", Map.of("id", id));
+    } catch (QmpException none) {
+      // QEMU itself paused it, for a moment.
+    }
   }
 
   private Optional<JsonNode> find(String id) throws IOException, InterruptedException {
