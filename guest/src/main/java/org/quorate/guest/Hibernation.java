@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -36,6 +35,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.process.Whole;
 
 /**
  * Guests whose memory lies on a volume while they do not run. QEMU's stream goes through a socket:
@@ -112,28 +112,24 @@ final class Hibernation {
           try {
             goOn(vmid);
           } finally {
-            at.store().conclude(vmid, config);
-            fresh.undo();
+            forget(vmid, config, fresh);
           }
         }
       }
-      end(vmid, progress);
+      // The memory is saved: who stops the task now comes too late, and no QEMU may stay behind.
+      Whole.run(() -> stop.stop(vmid, progress));
     }
   }
 
-  /** The memory is saved: who stops the task now comes too late, and no QEMU may stay behind. */
-  private void end(VmId vmid, Progress progress) throws IOException, InterruptedException {
-    boolean interrupted = Thread.interrupted(); // it would end the connection
+  /**
+   * The memory goes also when the configuration may still name it: a start from it would meet disks
+   * that the guest has written to since.
+   */
+  private void forget(VmId vmid, VmConfig awake, NewDisks memory) throws IOException {
     try {
-      stop.stop(vmid, progress);
-    } catch (InterruptedException | ClosedByInterruptException late) {
-      interrupted = true;
-      var unused = Thread.interrupted();
-      stop.stop(vmid, progress);
+      at.store().conclude(vmid, awake);
     } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
+      memory.undo();
     }
   }
 
@@ -217,20 +213,20 @@ final class Hibernation {
   }
 
   /** Lets a guest run whose memory was being written. */
-  private void goOn(VmId vmid) throws IOException, InterruptedException {
-    boolean interrupted = Thread.interrupted(); // it would end the connection
-    try (QmpClient qmp = at.qmp(vmid)) {
-      SendingQemu qemu = new SendingQemu(qmp);
-      qemu.cancel(); // a stream that comes to its end would stop the guest again
-      for (int look = 0; look < LOOKS && qemu.transfer().sending() == Sending.ACTIVE; look++) {
-        Thread.sleep(POLL);
-      }
-      qemu.run();
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+  private void goOn(VmId vmid) throws IOException {
+    Whole.run(
+        () -> {
+          try (QmpClient qmp = at.qmp(vmid)) {
+            SendingQemu qemu = new SendingQemu(qmp);
+            qemu.cancel(); // a stream that comes to its end would stop the guest again
+            for (int look = 0;
+                look < LOOKS && qemu.transfer().sending() == Sending.ACTIVE;
+                look++) {
+              Thread.sleep(POLL);
+            }
+            qemu.run();
+          }
+        });
   }
 
   private static StorageId storage(VmConfig config) {
