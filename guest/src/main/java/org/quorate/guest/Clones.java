@@ -174,9 +174,7 @@ public final class Clones {
         }
         identify(vmid, values, wish);
         VmConfig made = VmConfig.empty().withValues(values);
-        at.store()
-            .write(
-                wish.vmid(), made.withDescription(wish.description().orElse(config.description())));
+        allocated.name(made.withDescription(wish.description().orElse(config.description())));
         done = true;
         allocated.keep();
       } finally {

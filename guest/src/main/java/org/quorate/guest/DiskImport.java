@@ -61,7 +61,7 @@ public final class DiskImport {
         new DiskCopy(at)
             .fill("the image", List.of("-f", image.format(), file.toString()), made, progress);
         VmConfig with = GuestDisks.withUnused(config, made.id());
-        at.store().write(vmid, with);
+        fresh.name(with, config);
         done = true;
         fresh.keep();
         String key = key(with, made.id());

@@ -75,12 +75,12 @@ final class GuestChange {
       changed = nothingLost(vmid, before, changed, freed);
       disks.requireFreeable(freed);
       fresh.replace(freed);
-      at.store().write(vmid, changed);
+      fresh.name(changed, config);
       written = true;
     } finally {
       if (!written) {
         fresh.undo();
-        for (VolumeId disk : ordinary) {
+        for (VolumeId disk : fresh.isInDoubt() ? List.<VolumeId>of() : ordinary) {
           at.storages().toBase(disk);
         }
       }

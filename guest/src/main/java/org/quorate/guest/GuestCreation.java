@@ -48,7 +48,7 @@ final class GuestCreation {
         for (Map.Entry<String, String> option : all.entrySet()) {
           config = edit.with(vmid, config, option.getKey(), option.getValue());
         }
-        at.store().write(vmid, config);
+        made.name(config);
         created = true;
         made.keep();
         Remarks.tell(config.values(), values.keySet(), progress);

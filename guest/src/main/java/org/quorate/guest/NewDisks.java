@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.files.Makings.Making;
+import org.quorate.guest.files.NoQuorum;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.slf4j.Logger;
@@ -72,9 +73,12 @@ final class NewDisks implements AutoCloseable {
       at.store().create(vmid, VmConfig.empty().with("lock", lock));
       taken = true;
       return made;
+    } catch (FileAlreadyExistsException | NoQuorum refused) {
+      made.keep();
+      throw refused;
     } finally {
-      if (!taken) {
-        made.keep();
+      if (!taken) { // the file may be there all the same: the note stays
+        made.close();
       }
     }
   }
@@ -126,11 +130,32 @@ final class NewDisks implements AutoCloseable {
     mayBeNamed = true;
     try {
       at.store().write(vmid, naming);
-    } catch (IOException unknown) {
-      at.store().conclude(vmid, former);
+    } catch (IOException failed) {
+      if (!(failed instanceof NoQuorum)) {
+        restore(former, failed);
+      }
       mayBeNamed = false;
+      throw failed;
+    }
+  }
+
+  /** As {@link #name(VmConfig, VmConfig)}, in place of what the guest's file says now. */
+  void name(VmConfig naming) throws IOException {
+    name(naming, at.config(vmid));
+  }
+
+  private void restore(VmConfig former, IOException unknown) throws IOException {
+    try {
+      at.store().conclude(vmid, former);
+    } catch (IOException still) { // people have to hear that it may have been done
+      unknown.addSuppressed(still);
       throw unknown;
     }
+  }
+
+  /** Whether it is unknown what the configuration says. */
+  boolean isInDoubt() {
+    return mayBeNamed;
   }
 
   /** A configuration names them now, and what they replace is gone. */

@@ -121,7 +121,7 @@ public final class Restores {
               named || replaced.contains(volume) ? config : GuestDisks.withUnused(config, volume);
         }
         allocated.replace(replaced);
-        at.store().write(vmid, config);
+        allocated.name(config);
         done = true;
       } finally {
         if (!done) {

@@ -107,6 +107,27 @@ record EndedCommand(String name, Work before, Work work) {
     return told;
   }
 
+  /**
+   * As {@link #leavesNothing}, for a node that is cut off while one of its changes is made: nobody
+   * tells it so. When it is back, every disk that a configuration names is there, and no other.
+   */
+  void losesNoDiskWhenCutOff(Path dir) throws Exception {
+    EndedSteps steps = new EndedSteps();
+    for (int change = 1; true; change++) {
+      Node node = new Node(this, dir.resolve("change-" + change), steps);
+      steps.cutOffAt(change);
+      Optional<Exception> failure = node.tried(steps);
+      boolean came = steps.isCutOff();
+      steps.cutOffAt(0);
+      node.begin((vmid, what) -> {});
+      if (!came) {
+        assertThat(failure).as(name).isEmpty();
+        assertThat(change).as("it changes something").isGreaterThan(1);
+        return;
+      }
+    }
+  }
+
   private static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {

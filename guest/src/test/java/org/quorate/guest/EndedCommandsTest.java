@@ -221,6 +221,12 @@ class EndedCommandsTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("making")
+  void aChangeThatWasMadeAndNotAcknowledgedCostsNoDisk(EndedCommand command) throws Exception {
+    command.losesNoDiskWhenCutOff(dir.resolve("cut-off-" + command));
+  }
+
   static Stream<Arguments> begun() {
     Map<String, String> told =
         Map.of(

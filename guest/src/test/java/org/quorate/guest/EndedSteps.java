@@ -22,6 +22,35 @@ final class EndedSteps implements Progress {
     STOPPED
   }
 
+  /** Which change is made without an acknowledgement, after which the cluster takes none; or 0. */
+  private int cutOffAt;
+
+  /** How many changes were asked for since {@link #cutOffAt} was set. */
+  private int changes;
+
+  /** Cuts the node off at that change, the first being 1; 0 brings it back. */
+  void cutOffAt(int change) {
+    cutOffAt = change;
+    changes = 0;
+  }
+
+  /** Whether that change came. */
+  boolean isCutOff() {
+    return cutOffAt > 0 && changes >= cutOffAt;
+  }
+
+  private void change(Look change) throws IOException {
+    step(true);
+    if (isCutOff()) {
+      throw new IOException("the cluster has no quorum");
+    }
+    change.run();
+    changes++;
+    if (isCutOff()) {
+      throw new IOException("the cluster did not acknowledge the change");
+    }
+  }
+
   private final Thread thread = Thread.currentThread();
 
   /** Whether a thread works for that one: threads that it begins do. */
@@ -106,26 +135,30 @@ final class EndedSteps implements Progress {
 
       @Override
       public void create(VmId vmid, VmConfig config) throws IOException {
-        step(true);
-        super.create(vmid, config);
+        change(() -> super.create(vmid, config));
       }
 
       @Override
       public void write(VmId vmid, VmConfig config) throws IOException {
-        step(true);
-        super.write(vmid, config);
+        change(() -> super.write(vmid, config));
+      }
+
+      @Override
+      public void conclude(VmId vmid, VmConfig config) throws IOException {
+        if (isCutOff()) { // without the half minute that it would be tried for
+          throw new IOException("the cluster has no quorum");
+        }
+        super.conclude(vmid, config);
       }
 
       @Override
       public void handOver(VmId vmid, NodeName target) throws IOException {
-        step(true);
-        super.handOver(vmid, target);
+        change(() -> super.handOver(vmid, target));
       }
 
       @Override
       public void delete(VmId vmid) throws IOException {
-        step(true);
-        super.delete(vmid);
+        change(() -> super.delete(vmid));
       }
     };
   }

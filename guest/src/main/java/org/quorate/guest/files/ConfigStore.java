@@ -194,13 +194,7 @@ public class ConfigStore {
     boolean readOnly =
         refused instanceof AccessDeniedException
             || String.valueOf(refused.getReason()).contains("Read-only");
-    return readOnly
-        ? new IOException(
-            "configuration of VM "
-                + vmid
-                + " cannot be written: the cluster has no quorum (see 'pvecm status')",
-            refused)
-        : refused;
+    return readOnly ? new NoQuorum(vmid, refused) : refused;
   }
 
   private Path file(NodeName owner, VmId vmid) {
