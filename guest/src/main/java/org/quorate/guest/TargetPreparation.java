@@ -20,6 +20,7 @@ import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.process.TcpOptions;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
@@ -103,13 +104,23 @@ final class TargetPreparation {
     try (TlsDirectory identity = at.identity();
         QmpClient qmp = at.qmp(vmid)) {
       identity.offer(qmp, Mirrors.TLS, "server");
-      return new ReceivingQemu(qmp)
-          .openDisks(
-              Mirrors.TLS,
-              disks.in(vmid, migration.id(), config).stream()
-                  .filter(drive -> drive.bus() != Drive.Bus.TPMSTATE && !drive.cdrom())
-                  .map(Drive::key)
-                  .toList());
+      int port =
+          new ReceivingQemu(qmp)
+              .openDisks(
+                  Mirrors.TLS,
+                  disks.in(vmid, migration.id(), config).stream()
+                      .filter(drive -> drive.bus() != Drive.Bus.TPMSTATE && !drive.cdrom())
+                      .map(Drive::key)
+                      .toList());
+      answerAtOnce(vmid, port);
+      return port;
+    }
+  }
+
+  private void answerAtOnce(VmId vmid, int port) throws IOException {
+    Optional<QemuProcess> process = at.process(vmid);
+    if (process.isPresent()) {
+      var orSlower = TcpOptions.answerAtOnce(process.get().pid(), port);
     }
   }
 
@@ -129,6 +140,7 @@ final class TargetPreparation {
         expected.hear(migration.id());
         awaited.expect(vmid, options);
         StreamAddress streamAddress = listen(vmid, address, options);
+        answerAtOnce(vmid, streamAddress.port());
         listens = true;
         log.info(
             "VM {} is awaited from {} on {} by pid {}",

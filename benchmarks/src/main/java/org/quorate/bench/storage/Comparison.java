@@ -24,15 +24,27 @@ record Comparison(String what, Work quorate, Work bare) {
    * @return whether Quorate was fast enough
    */
   boolean measure(int rounds, PrintStream out) throws Exception {
+    return measure(rounds, out, "", round -> {});
+  }
+
+  /**
+   * The same for work that leaves something to the background, which must not slow the next one.
+   *
+   * @param later what that is, for a line of its own
+   * @param rest waits for it
+   */
+  boolean measure(int rounds, PrintStream out, String later, Work rest) throws Exception {
+    double[] after = new double[rounds];
     double[] ours = new double[rounds];
     double[] theirs = new double[rounds];
     for (int round = 0; round < rounds; round++) {
       // What the first one left to the disk would slow the second.
       if (round % 2 == 0) {
         theirs[round] = time(bare, round);
-        ours[round] = time(quorate, round);
-      } else {
-        ours[round] = time(quorate, round);
+      }
+      ours[round] = time(quorate, round);
+      after[round] = time(rest, round);
+      if (round % 2 != 0) {
         theirs[round] = time(bare, round);
       }
     }
@@ -41,6 +53,9 @@ record Comparison(String what, Work quorate, Work bare) {
     out.printf(
         "%-34s %10.0f %10.0f %10.0f   %s%n",
         what, median(ours), median(theirs), most, reached ? "reached" : "short");
+    if (!later.isEmpty()) {
+      out.printf("%-34s %10.0f%n", "  " + later, median(after));
+    }
     return reached;
   }
 

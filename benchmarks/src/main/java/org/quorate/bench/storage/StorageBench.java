@@ -15,6 +15,7 @@ import org.quorate.guest.Clones;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
 import org.quorate.guest.Progress;
+import org.quorate.guest.replication.Replica;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -43,6 +44,7 @@ public final class StorageBench {
   private final Path image;
   private final GuestSettings settings;
   private final Storages storages;
+  private final OtherNode other;
   private final Guests guests;
 
   /**
@@ -60,7 +62,8 @@ public final class StorageBench {
     Files.writeString(cfg, directory(ONE) + directory(TWO));
     settings = GuestSettings.of(node, dir.resolve("pve"), dir.resolve("run"));
     storages = new Storages(cfg, node);
-    guests = new Guests(settings, storages, other(dir, node));
+    other = other(dir, node);
+    guests = new Guests(settings, storages, other);
   }
 
   private String directory(StorageId id) {
@@ -219,6 +222,7 @@ public final class StorageBench {
   /** The first copy, of the whole disk, is not timed. */
   private boolean replication(BareQemu bare) throws Exception {
     replicate();
+    merged();
     try (BareReplica replica = BareReplica.begin(bare, dir, SIZE_MIB)) {
       return new Comparison(
               "replicate 16 MiB that changed",
@@ -236,7 +240,13 @@ public final class StorageBench {
                     "qemu-io -d /machine/peripheral/virtio0/virtio-backend " + changes(round));
                 replica.update(round);
               })
-          .measure(rounds, out);
+          .measure(rounds, out, "then merged, in the background", round -> merged());
+    }
+  }
+
+  private void merged() throws Exception {
+    while (other.holding(VM).replica().phase() == Replica.Phase.COMPLETE) {
+      Thread.sleep(1);
     }
   }
 

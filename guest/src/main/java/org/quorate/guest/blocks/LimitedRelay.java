@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.quorate.guest.process.TcpTimeouts;
+import org.quorate.guest.process.TcpOptions;
 
 /**
  * Passes on what QEMU sends to another node, at most so many bytes in a second. QEMU's own limit
@@ -63,7 +63,7 @@ final class LimitedRelay implements Closeable {
     try (from;
         Socket to = keep(new Socket())) {
       to.connect(new InetSocketAddress(peer.address(), peer.port()), CONNECT_MS);
-      var limited = TcpTimeouts.set(ProcessHandle.current().pid(), peer.port());
+      var limited = TcpOptions.limitSilence(ProcessHandle.current().pid(), peer.port());
       to.setTcpNoDelay(true);
       from.setTcpNoDelay(true);
       Thread back = Thread.ofVirtual().name("relay-back").start(() -> answer(to, from));

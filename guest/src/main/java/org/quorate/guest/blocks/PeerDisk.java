@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
-import org.quorate.guest.process.TcpTimeouts;
+import org.quorate.guest.process.TcpOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +67,7 @@ record PeerDisk(Blocks blocks, String node) {
     disk.put("open-timeout", OPEN_SECONDS);
     blocks.add(disk);
     Optional<ProcessHandle> qemu = blocks.process();
-    if (qemu.isEmpty() || !TcpTimeouts.set(qemu.get().pid(), peer.port())) {
+    if (qemu.isEmpty() || !TcpOptions.limitSilence(qemu.get().pid(), peer.port())) {
       log.warn("the connection of '{}' to node {} has no time limit", node, peer.name());
     }
   }

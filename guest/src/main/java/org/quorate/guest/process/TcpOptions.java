@@ -17,11 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Has the kernel end a connection of QEMU's whose other end fell silent. QEMU has no option for
- * that, and when it waits for a disk on such a connection, neither its guest runs nor its monitor
- * answers. Source: pidfd_getfd(2), tcp(7).
+ * Options of another process's TCP sockets, which QEMU has no settings for. Source: pidfd_getfd(2),
+ * tcp(7).
  */
-public final class TcpTimeouts {
+public final class TcpOptions {
   /** A storage on the other side that takes nothing for so long ends the connection too. */
   private static final int SILENCE_SECONDS = 30;
 
@@ -34,9 +33,12 @@ public final class TcpTimeouts {
   private static final int ADDRESS_BYTES = 128;
 
   /** Level, name and value of SO_KEEPALIVE, TCP_KEEPIDLE, TCP_KEEPINTVL and TCP_USER_TIMEOUT. */
-  private static final int[][] OPTIONS = {
+  private static final int[][] WATCHED = {
     {1, 9, 1}, {6, 4, PROBE_SECONDS}, {6, 5, PROBE_SECONDS}, {6, 18, SILENCE_SECONDS * 1000}
   };
+
+  /** TCP_NODELAY. */
+  private static final int[][] AT_ONCE = {{6, 1, 1}};
 
   private static final MethodHandle SYSCALL =
       function(
@@ -45,6 +47,8 @@ public final class TcpTimeouts {
           Linker.Option.firstVariadicArg(1));
   private static final MethodHandle PEER =
       function("getpeername", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
+  private static final MethodHandle OWN =
+      function("getsockname", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
   private static final MethodHandle SET =
       function(
           "setsockopt",
@@ -52,7 +56,7 @@ public final class TcpTimeouts {
   private static final MethodHandle CLOSE =
       function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
-  private TcpTimeouts() {}
+  private TcpOptions() {}
 
   private static MethodHandle function(
       String name, FunctionDescriptor type, Linker.Option... options) {
@@ -69,15 +73,35 @@ public final class TcpTimeouts {
   }
 
   /**
-   * Sets them on a process's connections to a port.
+   * Has the kernel end a process's connections to a port when their other end falls silent. When
+   * QEMU waits for a disk on such a connection, neither its guest runs nor its monitor answers.
    *
    * @return whether there was one; a kernel may forbid this even to root
    */
-  public static boolean set(long pid, int port) throws IOException {
+  public static boolean limitSilence(long pid, int port) throws IOException {
+    return set(pid, PEER, port, WATCHED);
+  }
+
+  /**
+   * Has a process that listens on a port send without waiting for acknowledgements, on the
+   * connections that it accepts from now on. QEMU 7.2 does wait, 40 ms for each small answer that
+   * follows another.
+   *
+   * @return as {@link #limitSilence}
+   */
+  public static boolean answerAtOnce(long pid, int port) throws IOException {
+    return set(pid, OWN, port, AT_ONCE);
+  }
+
+  /**
+   * @param end asks for the end of a socket that has the port
+   */
+  private static boolean set(long pid, MethodHandle end, int port, int[][] options)
+      throws IOException {
     boolean found = false;
     int process = call(SYSCALL, PIDFD_OPEN, pid, 0L, 0L);
     try (DirectoryStream<Path> open =
-        Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"), TcpTimeouts::isSocket)) {
+        Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"), TcpOptions::isSocket)) {
       for (Path descriptor : open) {
         int socket =
             call(
@@ -86,7 +110,7 @@ public final class TcpTimeouts {
                 (long) process,
                 Long.parseLong(String.valueOf(descriptor.getFileName())),
                 0L);
-        found |= setOn(socket, port);
+        found |= setOn(socket, end, port, options);
         call(CLOSE, socket);
       }
     } finally {
@@ -103,15 +127,15 @@ public final class TcpTimeouts {
     }
   }
 
-  private static boolean setOn(int socket, int port) {
+  private static boolean setOn(int socket, MethodHandle end, int port, int[][] options) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment peer = arena.allocate(ADDRESS_BYTES, Long.BYTES);
-      call(PEER, socket, peer, arena.allocateFrom(JAVA_INT, ADDRESS_BYTES));
-      int family = peer.get(JAVA_CHAR, 0);
+      MemorySegment address = arena.allocate(ADDRESS_BYTES, Long.BYTES);
+      call(end, socket, address, arena.allocateFrom(JAVA_INT, ADDRESS_BYTES));
+      int family = address.get(JAVA_CHAR, 0);
       boolean set =
           (family == AF_INET || family == AF_INET6)
-              && peer.get(JAVA_CHAR.withOrder(ByteOrder.BIG_ENDIAN), 2) == port;
-      for (int[] option : OPTIONS) {
+              && address.get(JAVA_CHAR.withOrder(ByteOrder.BIG_ENDIAN), 2) == port;
+      for (int[] option : options) {
         set =
             set
                 && call(
