@@ -1,11 +1,13 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ConfigStore;
+import org.quorate.guest.files.NoQuorum;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -39,10 +41,14 @@ final class EndedSteps implements Progress {
     return cutOffAt > 0 && changes >= cutOffAt;
   }
 
+  private static NoQuorum noQuorum() {
+    return new NoQuorum(EndedCommand.VM, new AccessDeniedException("/etc/pve"));
+  }
+
   private void change(Look change) throws IOException {
     step(true);
     if (isCutOff()) {
-      throw new IOException("the cluster has no quorum");
+      throw noQuorum();
     }
     change.run();
     changes++;
@@ -99,7 +105,7 @@ final class EndedSteps implements Progress {
       return;
     }
     if (end == End.REFUSED) {
-      throw new IOException("the cluster has no quorum");
+      throw noQuorum();
     }
     thread.interrupt();
   }
@@ -146,7 +152,7 @@ final class EndedSteps implements Progress {
       @Override
       public void conclude(VmId vmid, VmConfig config) throws IOException {
         if (isCutOff()) { // without the half minute that it would be tried for
-          throw new IOException("the cluster has no quorum");
+          throw noQuorum();
         }
         super.conclude(vmid, config);
       }

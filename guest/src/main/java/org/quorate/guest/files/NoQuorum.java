@@ -9,7 +9,7 @@ import org.quorate.model.VmId;
 public final class NoQuorum extends IOException {
   private static final long serialVersionUID = 1L;
 
-  NoQuorum(VmId vmid, Throwable cause) {
+  public NoQuorum(VmId vmid, Throwable cause) {
     super(
         "configuration of VM "
             + vmid
