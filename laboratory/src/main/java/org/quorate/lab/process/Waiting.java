@@ -16,6 +16,12 @@ import org.quorate.lab.LabFailure;
 public record Waiting(String subject, String lookAt, Duration limit) {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
+  /** A long wait's end may be seen later by this part of its time. */
+  private static final int LATE_PART = 10;
+
+  /** The longest pause, in times that a question takes. */
+  private static final int RESTS_MAX = 6;
+
   /** Returns when {@code condition} holds; a {@link LabFailure} when the limit has passed. */
   public void until(BooleanSupplier condition) {
     var unused =
@@ -24,7 +30,8 @@ public record Waiting(String subject, String lookAt, Duration limit) {
 
   /** Returns the first value there is; a {@link LabFailure} when the limit has passed. */
   public <T> T forValue(Supplier<Optional<T>> source) {
-    long deadline = System.nanoTime() + limit.toNanos();
+    long began = System.nanoTime();
+    long deadline = began + limit.toNanos();
     while (true) {
       long asked = System.nanoTime();
       Optional<T> value = source.get();
@@ -36,8 +43,10 @@ public record Waiting(String subject, String lookAt, Duration limit) {
             "Waited %d s for %s in vain; look at %s."
                 .formatted(limit.toSeconds(), subject, lookAt));
       }
-      // A command in a node costs what the nodes need to get on.
-      pause(max(PAUSE, Duration.ofNanos(System.nanoTime() - asked)));
+      // A command in a node costs what the nodes need to get on: long waits ask less often.
+      long took = System.nanoTime() - asked;
+      long rest = Math.clamp((asked - began) / LATE_PART, took, took * RESTS_MAX);
+      pause(max(PAUSE, Duration.ofNanos(rest)));
     }
   }
 
