@@ -9,7 +9,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
@@ -17,10 +19,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Asks the node's {@code quorate-clusterfs}. Every question opens its own connection, so a client
- * outlives restarts of the daemon and may be used by many threads. A method throws {@link
- * ClusterFsRefused} when the daemon said no (surely not done), any other IOException when the
- * daemon did not answer in time (a question: ask again; a write: it may have happened).
+ * Asks the node's {@code quorate-clusterfs}. A client outlives restarts of the daemon and may be
+ * used by many threads. A method throws {@link ClusterFsRefused} when the daemon said no (surely
+ * not done), any other IOException when the daemon did not answer in time (a question: ask again; a
+ * write: it may have happened).
  */
 public final class ClusterFsClient implements ClusterDaemon {
   public static final Path SOCKET = Path.of("/run/quorate/clusterfs.sock");
@@ -30,6 +32,9 @@ public final class ClusterFsClient implements ClusterDaemon {
 
   private final Path socket;
   private final Duration limit;
+
+  /** The last question's connection, for the next one: a new one costs more than most answers. */
+  private final AtomicReference<@Nullable Connection> idle = new AtomicReference<>();
 
   public ClusterFsClient() {
     this(SOCKET, LIMIT);
@@ -200,9 +205,28 @@ public final class ClusterFsClient implements ClusterDaemon {
   }
 
   private ObjectNode ask(ObjectNode request) throws IOException {
-    try (Connection connection = Connection.open(socket)) {
+    Connection connection = connection();
+    boolean kept = false;
+    try {
       connection.send(request, limit);
-      return Lines.accepted(connection.receive(limit));
+      ObjectNode answer = Lines.accepted(connection.receive(limit));
+      kept = idle.compareAndSet(null, connection);
+      return answer;
+    } finally {
+      if (!kept) { // also so that a late answer is nobody else's
+        connection.close();
+      }
     }
+  }
+
+  private Connection connection() throws IOException {
+    Connection kept = idle.getAndSet(null);
+    if (kept != null) {
+      if (kept.isQuiet()) {
+        return kept;
+      }
+      kept.close();
+    }
+    return Connection.open(socket);
   }
 }

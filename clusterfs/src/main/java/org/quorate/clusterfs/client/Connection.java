@@ -46,6 +46,15 @@ final class Connection implements AutoCloseable {
     }
   }
 
+  /** Whether the daemon is still at its other end, and has said nothing that was not asked for. */
+  boolean isQuiet() {
+    try {
+      return !in.hasRemaining() && channel.read(ByteBuffer.allocate(1)) == 0;
+    } catch (IOException ended) {
+      return false;
+    }
+  }
+
   void send(ObjectNode line, Duration limit) throws IOException {
     byte[] bytes = Lines.bytes(line);
     if (bytes.length > Lines.MAX_LINE) {

@@ -103,6 +103,28 @@ class ClusterFsClientTest {
   }
 
   @Test
+  void questionsShareAConnectionUntilTheDaemonIsAnother() throws IOException {
+    ClusterFsClient client = client();
+    for (int life = 0; life < 2; life++) {
+      try (FakeClusterFs daemon = daemon(line -> "{\"ok\":true," + INFO)) {
+        assertThat(client.info()).isEqualTo(client.info());
+        assertThat(daemon.connections()).isEqualTo(1);
+      }
+    }
+  }
+
+  @Test
+  void aLateAnswerIsNotTakenForTheNextQuestions() throws IOException {
+    ClusterFsClient client = client();
+    try (FakeClusterFs daemon = daemon(line -> line.contains("first") ? "" : "{\"ok\":true}\n")) {
+      assertThatThrownBy(() -> client.statusSet("first", new byte[1]))
+          .hasMessageContaining("no answer in time");
+      client.statusSet("second", new byte[1]);
+      assertThat(daemon.connections()).isEqualTo(2);
+    }
+  }
+
+  @Test
   void aWatchConnectsSeesEventsLosesTheDaemonAndFindsItAgain() throws IOException {
     Function<String, String> stream =
         line ->

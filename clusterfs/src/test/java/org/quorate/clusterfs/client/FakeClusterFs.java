@@ -29,6 +29,11 @@ final class FakeClusterFs implements AutoCloseable {
     Thread.ofVirtual().start(() -> accept(answers));
   }
 
+  /** How many connections it has taken. */
+  int connections() {
+    return peers.size();
+  }
+
   private void accept(Function<String, String> answers) {
     try {
       while (true) {
