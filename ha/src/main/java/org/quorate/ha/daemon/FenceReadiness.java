@@ -65,7 +65,7 @@ final class FenceReadiness implements Rounds.Round {
     NodeName first = master.get();
     if (info.isEmpty() || first == null) {
       expect.accept(Set.of());
-      return NOBODY_TO_FENCE;
+      return info.isEmpty() ? NOBODY_TO_FENCE : LOOK; // a master is known within moments
     }
     long nowMs = monotonicMs.getAsLong();
     Set<NodeName> expected = new HashSet<>();

@@ -184,6 +184,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   public void membership() {
     lrm.membership();
     lossReads.wake();
+    fenceReadiness.wake();
     wakeFencer();
     wakeCrm();
     wakeLrm();
@@ -194,7 +195,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     if (path.isEmpty() || path.equals(HaFiles.FENCE)) {
       deviceReads.wake();
     }
-    if (path.startsWith(LedgerFile.DIRECTORY)) {
+    if (LedgerFile.isPath(path)) {
       lossReads.wake();
     }
     if (path.isEmpty() || path.equals(ProbesFile.PATH)) {

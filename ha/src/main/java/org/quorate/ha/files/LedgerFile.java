@@ -59,6 +59,11 @@ public record LedgerFile(
     return DIRECTORY + node + ".json";
   }
 
+  /** Whether that file is a ledger, and not one that is still being written. */
+  public static boolean isPath(String path) {
+    return path.startsWith(DIRECTORY) && path.endsWith(".json");
+  }
+
   public static LedgerFile empty(NodeName node) {
     return new LedgerFile(node, List.of(), null, List.of());
   }

@@ -69,6 +69,19 @@ class FenceReadinessTest {
     assertThat(expected).containsExactly(FIRST);
   }
 
+  @Test
+  void aDaemonThatKnowsNoMasterYetLooksAsOftenAsLater() {
+    FenceReadiness begun =
+        new FenceReadiness(
+            FIRST,
+            () -> Optional.of(cluster(FIRST)),
+            () -> null,
+            id -> Reach.SOME,
+            () -> 0,
+            n -> {});
+    assertThat(begun.run()).isEqualTo(readiness(FIRST).run());
+  }
+
   private FenceReadiness readiness(NodeName self) {
     return new FenceReadiness(
         self,

@@ -39,6 +39,7 @@ public final class Bmcs {
   /** Starts them, and again each that ends, for ever. */
   public void run() throws IOException, InterruptedException {
     String password = Files.readString(paths.bmcPasswordFile()).strip();
+    beIndependent();
     while (true) {
       for (LabNode node : plan.nodes()) {
         if (!running(node)) {
@@ -47,6 +48,15 @@ public final class Bmcs {
         }
       }
       Thread.sleep(PAUSE);
+    }
+  }
+
+  /** A BMC has a processor of its own: here it must not wait for those that the nodes keep busy. */
+  private static void beIndependent() {
+    try {
+      Files.writeString(Path.of("/proc/self/autogroup"), "-10");
+    } catch (IOException none) {
+      Events.say("the BMCs share the processors with the nodes: " + none.getMessage());
     }
   }
 

@@ -357,12 +357,14 @@ public final class Fencer implements AutoCloseable {
           writer.open(ledger, read.digests(ledger.node()));
         }
       }
-      case FENCE_AGENT_OFF,
-          STORAGE_FENCE,
-          READ_BACK_OFF,
-          FENCE_FAILED,
-          LEASE_EXPIRED,
-          OPERATOR_CONFIRMED ->
+      case FENCE_AGENT_OFF, READ_BACK_OFF -> {
+        if (ledger.provenOff().isPresent()) {
+          writer.open(ledger, read.digests(ledger.node()));
+        } else {
+          writer.gather(ledger, read.digests(ledger.node()));
+        }
+      }
+      case STORAGE_FENCE, FENCE_FAILED, LEASE_EXPIRED, OPERATOR_CONFIRMED ->
           writer.open(ledger, read.digests(ledger.node()));
     }
   }

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.Ledger;
@@ -28,6 +30,9 @@ final class LedgerWriter implements AutoCloseable {
 
   /** Of one ledger; more come only when nothing can be written for very long. */
   private static final int UNWRITTEN_MAX = 100;
+
+  /** Longer than a quick device takes from "off" to the last read-back. */
+  private static final long GATHER_MS = 500;
 
   private final HaFiles files;
   private final NodeName self;
@@ -57,6 +62,16 @@ final class LedgerWriter implements AutoCloseable {
     later(ledger.node(), file -> file.with(ledger, self, locks));
   }
 
+  /**
+   * As {@link #open}, for evidence that more follows at once. It goes into the file with that, or
+   * after a moment: each write has all nodes look at the loss anew, while the proof waits.
+   */
+  void gather(Ledger ledger, Set<String> locks) {
+    thread.execute(() -> note(ledger.node(), file -> file.with(ledger, self, locks)));
+    CompletableFuture.delayedExecutor(GATHER_MS, TimeUnit.MILLISECONDS, thread)
+        .execute(this::writeAll);
+  }
+
   void closed(NodeName node, List<Evidence> last) {
     later(node, file -> file.closed(last));
   }
@@ -64,21 +79,29 @@ final class LedgerWriter implements AutoCloseable {
   /** Tries again what could not be written. */
   void catchUp() {
     if (behind) {
-      thread.execute(() -> List.copyOf(unwritten.keySet()).forEach(this::write));
+      thread.execute(this::writeAll);
     }
+  }
+
+  private void writeAll() {
+    List.copyOf(unwritten.keySet()).forEach(this::write);
   }
 
   private void later(NodeName node, UnaryOperator<LedgerFile> change) {
     thread.execute(
         () -> {
-          List<UnaryOperator<LedgerFile>> changes =
-              unwritten.computeIfAbsent(node, same -> new ArrayList<>());
-          if (changes.size() == UNWRITTEN_MAX) {
-            changes.removeFirst();
-          }
-          changes.add(change);
+          note(node, change);
           write(node);
         });
+  }
+
+  private void note(NodeName node, UnaryOperator<LedgerFile> change) {
+    List<UnaryOperator<LedgerFile>> changes =
+        unwritten.computeIfAbsent(node, same -> new ArrayList<>());
+    if (changes.size() == UNWRITTEN_MAX) {
+      changes.removeFirst();
+    }
+    changes.add(change);
   }
 
   private void write(NodeName node) {
@@ -110,6 +133,9 @@ final class LedgerWriter implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdown();
+    if (!thread.isShutdown()) {
+      thread.execute(this::writeAll);
+      thread.shutdown();
+    }
   }
 }
