@@ -98,6 +98,7 @@ record Adoption(
 
   private void endMoves(VmId vmid) throws InterruptedException {
     try {
+      at.blocks(vmid).endStill();
       DiskMove.endLeftOver(at, vmid, what -> findings.found(vmid, what));
       if (at.config(vmid).get("lock").isEmpty()) { // else it is a backup that has them open
         Replication.endLeftOver(at, vmid);

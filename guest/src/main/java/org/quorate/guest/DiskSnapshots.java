@@ -115,25 +115,20 @@ final class DiskSnapshots {
       return;
     }
     // Nothing is written while the guest stands still, and what it wrote is on its disks then.
-    boolean runs = at.blocks(vmid).execute("query-status", Map.of()).path("running").asBoolean();
-    if (runs) {
-      at.blocks(vmid).execute("stop", Map.of());
-    }
-    List<VolumeId> taken = List.of();
-    boolean all = false;
-    try {
-      take(outside, name);
-      taken = outside;
-      inside(vmid, inside);
-      all = true;
-    } finally {
-      if (runs) {
-        at.blocks(vmid).execute("cont", Map.of());
-      }
-      if (!all) {
-        deleteTaken(taken, name);
-      }
-    }
+    at.blocks(vmid)
+        .whileStill(
+            () -> {
+              take(outside, name);
+              boolean all = false;
+              try {
+                inside(vmid, inside);
+                all = true;
+              } finally {
+                if (!all) {
+                  deleteTaken(outside, name);
+                }
+              }
+            });
   }
 
   private void inside(VmId vmid, List<Map<String, ?>> actions)

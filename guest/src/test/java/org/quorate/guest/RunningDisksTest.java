@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -271,6 +272,26 @@ class RunningDisksTest {
       read("scsi0", "-P 6 3M 1M");
       read("scsi0", "-P 7 4M 1M");
     }
+  }
+
+  @Test
+  void theNextDaemonLetsAGuestGoOnThatStoodStillForAMomentAndNoneThatWasPaused() throws Exception {
+    node.at()
+        .blocks(VM)
+        .whileStill(
+            () -> {
+              assertThat(state()).isEqualTo("paused");
+              node.at().blocks(VM).endStill();
+              assertThat(state()).isEqualTo("running");
+            });
+    node.guests.machines().pause(VM, true, false);
+    node.at().blocks(VM).whileStill(() -> {});
+    node.at().blocks(VM).endStill();
+    assertThat(state()).isEqualTo("paused");
+  }
+
+  private String state() throws IOException, InterruptedException {
+    return node.guests.status(VM).run().orElseThrow().qmpStatus();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package org.quorate.guest.blocks;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +34,9 @@ public final class Blocks {
   private static final int REMOVE_TRIES = 50;
   private static final int PERCENT = 100;
 
+  /** Of the file that tells a guest that stands still for a moment from one that was paused. */
+  private static final String STILL = "still";
+
   private final Path socket;
 
   /**
@@ -42,9 +46,13 @@ public final class Blocks {
     this.socket = socket;
   }
 
-  /** The program; its pid file is called as its monitor's socket, with "pid" for "qmp". */
+  /** The program's other files are called as its monitor's socket, with another ending. */
+  private Path beside(String ending) {
+    return Path.of(socket.toString().replaceFirst("qmp$", ending));
+  }
+
   Optional<ProcessHandle> process() throws IOException {
-    return PidFile.process(Path.of(socket.toString().replaceFirst("qmp$", "pid")));
+    return PidFile.process(beside("pid"));
   }
 
   /** A connection of one's own, while which nobody else is served. */
@@ -179,13 +187,22 @@ public final class Blocks {
     boolean runs = execute("query-status", Map.of()).path("running").asBoolean(false);
     try {
       if (runs) {
+        Files.write(beside(STILL), new byte[0]);
         execute("stop", Map.of());
       }
       work.run();
     } finally {
       if (runs) {
-        Whole.run(() -> execute("cont", Map.of()));
+        Whole.run(this::endStill);
       }
+    }
+  }
+
+  /** Lets a guest go on that {@link #whileStill} stopped, also in a daemon that died meanwhile. */
+  public void endStill() throws IOException, InterruptedException {
+    if (Files.exists(beside(STILL))) {
+      execute("cont", Map.of());
+      Files.delete(beside(STILL));
     }
   }
 

@@ -98,6 +98,7 @@ public record RunFiles(String directory) {
             Stream.of(
                 pid(vmid),
                 qmp(vmid),
+                file(vmid, "still"),
                 agent(vmid),
                 incoming(vmid),
                 outgoing(vmid),
