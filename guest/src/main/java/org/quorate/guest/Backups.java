@@ -164,7 +164,8 @@ public final class Backups {
         aside.put(disk.key(), target.files().receive(Content.BACKUP, target.name()));
       }
       Blocks blocks = at.blocks(vmid);
-      try (Moment moment = moment(vmid, config, blocks, disks, aside, progress)) {
+      try (Moment moment = Moment.prepare(blocks, drives(disks, aside))) {
+        take(moment, vmid, config, disks, aside, progress);
         for (Disk disk : disks) {
           if (disk.seen()) {
             write(blocks, moment.node(disk.key()), disk, wish, target, progress);
@@ -181,14 +182,8 @@ public final class Backups {
     }
   }
 
-  private Moment moment(
-      VmId vmid,
-      VmConfig config,
-      Blocks blocks,
-      List<Disk> disks,
-      Map<String, Receiving> aside,
-      Progress progress)
-      throws IOException, InterruptedException {
+  private static SortedMap<String, Moment.Drive> drives(
+      List<Disk> disks, Map<String, Receiving> aside) {
     SortedMap<String, Moment.Drive> drives = new TreeMap<>();
     for (Disk disk : disks) {
       if (disk.seen()) {
@@ -198,11 +193,20 @@ public final class Backups {
                 disk.volume().size().bytes(), requireNonNull(aside.get(disk.key())).path()));
       }
     }
+    return drives;
+  }
+
+  private void take(
+      Moment moment,
+      VmId vmid,
+      VmConfig config,
+      List<Disk> disks,
+      Map<String, Receiving> aside,
+      Progress progress)
+      throws IOException, InterruptedException {
     boolean frozen = freeze(vmid, config, progress);
     try {
-      return Moment.take(
-          blocks,
-          drives,
+      moment.take(
           () -> {
             // What the firmware and the TPM store are some MiB that are no drives to the guest.
             for (Disk disk : disks) {

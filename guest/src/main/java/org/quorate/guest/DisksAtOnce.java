@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,11 @@ final class DisksAtOnce implements AutoCloseable {
   /** Has open what the guest's own QEMU has not; null before there is something. */
   private @Nullable StorageDaemon daemon;
 
-  /** Null before it is taken, and for a stopped guest. */
+  /** Null before it is prepared, and for a guest that does nothing. */
   private @Nullable Moment moment;
+
+  /** Of the guest's QEMU, asked once: no disk moves while the guest's lock is held. */
+  private Set<String> nodes = Set.of();
 
   private final List<Path> aside = new ArrayList<>();
 
@@ -118,7 +122,13 @@ final class DisksAtOnce implements AutoCloseable {
 
   /** The node that the disk's bitmaps are of. */
   String own(Disk disk) throws IOException, InterruptedException {
-    return isInGuest(disk) ? Blocks.own(disk.key(), guest.orElseThrow().nodes()) : disk.key();
+    if (!isInGuest(disk)) {
+      return disk.key();
+    }
+    if (nodes.isEmpty()) {
+      nodes = guest.orElseThrow().nodes();
+    }
+    return Blocks.own(disk.key(), nodes);
   }
 
   /** The node that shows it as it was; call after {@link #take}. */
@@ -127,14 +137,10 @@ final class DisksAtOnce implements AutoCloseable {
     return taken != null && disk.seen() ? taken.node(disk.key()) : own(disk);
   }
 
-  /**
-   * Takes the moment.
-   *
-   * @param marks what else belongs to it
-   */
-  void take(Moment.Still marks) throws IOException, InterruptedException {
+  /** Does all that {@link #take} needs and a guest does not notice. */
+  void prepare() throws IOException, InterruptedException {
+    identify();
     if (guest.isEmpty()) {
-      marks.run();
       return;
     }
     SortedMap<String, Moment.Drive> drives = new TreeMap<>();
@@ -147,6 +153,21 @@ final class DisksAtOnce implements AutoCloseable {
         drives.put(disk.key(), new Moment.Drive(disk.volume().size().bytes(), old));
       }
     }
+    if (!still) {
+      moment = Moment.prepare(guest.get(), drives);
+    }
+  }
+
+  /**
+   * Takes the moment.
+   *
+   * @param marks what else belongs to it
+   */
+  void take(Moment.Still marks) throws IOException, InterruptedException {
+    if (guest.isEmpty()) {
+      marks.run();
+      return;
+    }
     Moment.Still all =
         () -> {
           marks.run();
@@ -158,10 +179,10 @@ final class DisksAtOnce implements AutoCloseable {
             }
           }
         };
-    if (still) {
+    if (moment == null) {
       all.run();
     } else {
-      moment = Moment.take(guest.get(), drives, all);
+      moment.take(all);
     }
     for (Disk disk : disks) {
       if (!disk.seen()) {

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ReplicatedDisks.Disk;
 import org.quorate.guest.blocks.Bitmaps;
@@ -29,6 +30,7 @@ import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.process.Whole;
 
 /**
  * One round of a guest's replication, its source: carries out what {@link Round} decides. The
@@ -217,10 +219,14 @@ final class ReplicaSource {
         stored(disk).mark(point);
       }
     }
-    peer =
-        host.open(
-            new Arrival(vmid, at.settings().node(), wish.job(), point, copies), wish.network());
-    now.identify();
+    Arrival arrival = new Arrival(vmid, at.settings().node(), wish.job(), point, copies);
+    FutureTask<Mirrors.Peer> listening = new FutureTask<>(() -> host.open(arrival, wish.network()));
+    Thread.ofVirtual().name("replica-open-" + vmid).start(listening);
+    try {
+      now.prepare();
+    } finally { // what the other node is told next must not overtake this
+      peer = Whole.resultOf(listening);
+    }
   }
 
   private StoredChanges stored(Disk disk) {

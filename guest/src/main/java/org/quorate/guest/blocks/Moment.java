@@ -25,9 +25,11 @@ public final class Moment implements AutoCloseable {
   private static final String ASIDE = "moment-old-";
 
   private final Blocks blocks;
+  private final Set<String> drives;
 
-  private Moment(Blocks blocks) {
+  private Moment(Blocks blocks, Set<String> drives) {
     this.blocks = blocks;
+    this.drives = drives;
   }
 
   /**
@@ -44,36 +46,43 @@ public final class Moment implements AutoCloseable {
   }
 
   /**
-   * Takes the moment.
+   * Makes ready to take one; the guest notices nothing yet.
    *
    * @param drives by their device's id
-   * @param still what else belongs to it
    */
-  public static Moment take(Blocks blocks, SortedMap<String, Drive> drives, Still still)
+  public static Moment prepare(Blocks blocks, SortedMap<String, Drive> drives)
       throws IOException, InterruptedException {
-    Moment moment = new Moment(blocks);
-    boolean taken = false;
+    Moment moment = new Moment(blocks, drives.keySet());
+    boolean ready = false;
     try {
       for (Map.Entry<String, Drive> drive : drives.entrySet()) {
         moment.prepare(drive.getKey(), drive.getValue());
       }
-      blocks.whileStill(
-          () -> {
-            for (String drive : drives.keySet()) {
-              blocks.use(drive, FILTER + drive);
-            }
-            still.run();
-          });
-      for (String drive : drives.keySet()) {
-        blocks.add(
-            Map.of("driver", "snapshot-access", "node-name", NODE + drive, "file", FILTER + drive));
-      }
-      taken = true;
+      ready = true;
       return moment;
     } finally {
-      if (!taken) {
+      if (!ready) {
         moment.close();
       }
+    }
+  }
+
+  /**
+   * Takes the moment; close this also when that fails.
+   *
+   * @param still what else belongs to it
+   */
+  public void take(Still still) throws IOException, InterruptedException {
+    blocks.whileStill(
+        () -> {
+          for (String drive : drives) {
+            blocks.use(drive, FILTER + drive);
+          }
+          still.run();
+        });
+    for (String drive : drives) {
+      blocks.add(
+          Map.of("driver", "snapshot-access", "node-name", NODE + drive, "file", FILTER + drive));
     }
   }
 

@@ -3,6 +3,7 @@ package org.quorate.storage.process;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /**
@@ -47,21 +48,28 @@ public final class Whole {
     try {
       while (true) {
         try {
-          return task.get();
+          return resultOf(task);
         } catch (InterruptedException later) {
           interrupted = true;
         }
       }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Waits for work on another thread, and throws what that threw. */
+  public static <T> T resultOf(Future<T> work) throws IOException, InterruptedException {
+    try {
+      return work.get();
     } catch (ExecutionException failed) {
       Throwable why = Objects.requireNonNull(failed.getCause());
       switch (why) {
         case IOException known -> throw known;
         case RuntimeException known -> throw known;
         default -> throw new IOException(String.valueOf(why.getMessage()), why);
-      }
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
       }
     }
   }
