@@ -4,11 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What pmxcfs (git 7091d92, 9.1.6) did in another run, on another day, with a client in C: the
- * table "Real pmxcfs baseline" of the project's description of Corosync and pmxcfs, section 5.
- * Three nodes in namespaces of one machine with 2 cores, 1 kB files, token timeout 3650 ms; that
- * machine was shared and busy, so each figure is good to 30 %. The better of its two rounds stands
- * here.
+ * What pmxcfs (git 7091d92, 9.1.6) did in another run, on another day, with a client in C. Three
+ * nodes in namespaces of one machine with 2 cores, 1 kB files, token timeout 3650 ms; that machine
+ * was shared and busy, so each figure is good to 30 %. The better of its two rounds stands here.
  *
  * @param what the operation
  * @param writers how many threads
