@@ -137,7 +137,9 @@ class DisksTest {
     byte[] bytes = Files.readAllBytes(giant);
     bytes[24] = 0x40;
     Files.write(giant, bytes);
-    assertThatThrownBy(() -> take(giant)).isInstanceOf(InvalidInput.class);
+    assertThatThrownBy(() -> take(giant))
+        .isInstanceOf(InvalidInput.class)
+        .hasMessageContaining("larger than 128 TiB");
     assertThat(dir.resolve("store/images"))
         .satisfiesAnyOf(
             path -> assertThat(path).doesNotExist(), path -> assertThat(path).isEmptyDirectory());

@@ -50,6 +50,13 @@ public record ForeignImage(Path path, String format) {
     if (name.endsWith(".raw") || name.endsWith(".img") || path.startsWith("/dev")) {
       return new ForeignImage(path, "raw");
     }
+    if (QcowHeader.isMarked(start)) {
+      throw new InvalidInput(
+          what
+              + " says that its disk is larger than "
+              + (DiskSize.MAX_BYTES >> 40)
+              + " TiB, which none can be: see 'qemu-img info' where it comes from");
+    }
     throw new InvalidInput(
         what
             + " is no qcow2 or vmdk image that can be taken: call it .raw if it is one, else make"

@@ -45,14 +45,19 @@ public record QcowHeader(long virtualBytes, long backingAt, int backingLength, b
     }
   }
 
+  /** Whether these bytes begin as a qcow2 file does, of whatever size. */
+  static boolean isMarked(byte[] start) {
+    return start.length >= LENGTH && ByteBuffer.wrap(start).getInt() == MAGIC;
+  }
+
   /** Empty when these bytes do not begin a qcow2 file of a sane size. */
   public static Optional<QcowHeader> parse(byte[] start) {
-    if (start.length < LENGTH) {
+    if (!isMarked(start)) {
       return Optional.empty();
     }
     ByteBuffer buffer = ByteBuffer.wrap(start);
     long size = buffer.getLong(SIZE_OFFSET);
-    return buffer.getInt(0) == MAGIC && size >= 0 && size <= DiskSize.MAX_BYTES
+    return size >= 0 && size <= DiskSize.MAX_BYTES
         ? Optional.of(
             new QcowHeader(
                 size,
