@@ -20,7 +20,6 @@ import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.process.TcpOptions;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
@@ -112,15 +111,8 @@ final class TargetPreparation {
                       .filter(drive -> drive.bus() != Drive.Bus.TPMSTATE && !drive.cdrom())
                       .map(Drive::key)
                       .toList());
-      answerAtOnce(vmid, port);
+      at.blocks(vmid).answerAtOnce(port);
       return port;
-    }
-  }
-
-  private void answerAtOnce(VmId vmid, int port) throws IOException {
-    Optional<QemuProcess> process = at.process(vmid);
-    if (process.isPresent()) {
-      var orSlower = TcpOptions.answerAtOnce(process.get().pid(), port);
     }
   }
 
@@ -140,7 +132,7 @@ final class TargetPreparation {
         expected.hear(migration.id());
         awaited.expect(vmid, options);
         StreamAddress streamAddress = listen(vmid, address, options);
-        answerAtOnce(vmid, streamAddress.port());
+        at.blocks(vmid).answerAtOnce(streamAddress.port());
         listens = true;
         log.info(
             "VM {} is awaited from {} on {} by pid {}",

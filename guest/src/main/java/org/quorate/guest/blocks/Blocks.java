@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import org.quorate.guest.process.PidFile;
 import org.quorate.guest.process.Polling;
+import org.quorate.guest.process.TcpOptions;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.storage.process.Whole;
@@ -53,6 +54,16 @@ public final class Blocks {
 
   Optional<ProcessHandle> process() throws IOException {
     return PidFile.process(beside("pid"));
+  }
+
+  /**
+   * As {@link TcpOptions#answerAtOnce}; where the kernel forbids it, the program is only slower.
+   */
+  public void answerAtOnce(int port) throws IOException {
+    Optional<ProcessHandle> program = process();
+    if (program.isPresent()) {
+      var orSlower = TcpOptions.answerAtOnce(program.get().pid(), port);
+    }
   }
 
   /** A connection of one's own, while which nobody else is served. */

@@ -2,8 +2,6 @@ package org.quorate.guest.blocks;
 
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
-import org.quorate.guest.process.TcpOptions;
 import org.quorate.guest.qmp.QmpException;
 
 /** Disks that a peer with a certificate of the cluster may write to, over NBD with TLS. */
@@ -30,10 +28,7 @@ public final class Exports {
           Map.of("type", "inet", "data", Map.of("host", address, "port", Integer.toString(port)));
       try {
         blocks.execute("nbd-server-start", Map.of("addr", place, "tls-creds", tls));
-        Optional<ProcessHandle> server = blocks.process();
-        if (server.isPresent()) {
-          var orSlower = TcpOptions.answerAtOnce(server.get().pid(), port);
-        }
+        blocks.answerAtOnce(port);
         return port;
       } catch (QmpException refused) {
         boolean taken = String.valueOf(refused.getMessage()).contains("in use");
