@@ -13,6 +13,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.TaskLog;
 import org.quorate.api.host.HostCommands;
 import org.quorate.model.NodeName;
+import org.quorate.storage.process.Whole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,16 +110,7 @@ public final class Reload {
 
   private void back() throws IOException {
     files.restore();
-    boolean interrupted = Thread.interrupted();
-    try {
-      var unused = host.run(List.of("ifreload", "--all"));
-    } catch (InterruptedException again) {
-      interrupted = true;
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    var unused = Whole.get(() -> host.run(List.of("ifreload", "--all")));
   }
 
   /** Ends what a daemon began that did not live to see it: what cost the node its quorum goes. */
