@@ -20,13 +20,15 @@ import java.util.function.Function;
 final class FakeClusterFs implements AutoCloseable {
   final List<String> requests = new CopyOnWriteArrayList<>();
   private final List<SocketChannel> peers = new CopyOnWriteArrayList<>();
+  private final List<Thread> serving = new CopyOnWriteArrayList<>();
   private final ServerSocketChannel server;
+  private final Thread accepting;
 
   FakeClusterFs(Path socket, Function<String, String> answers) throws IOException {
     Files.deleteIfExists(socket);
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(socket));
-    Thread.ofVirtual().start(() -> accept(answers));
+    accepting = Thread.ofVirtual().start(() -> accept(answers));
   }
 
   /** How many connections it has taken. */
@@ -39,7 +41,7 @@ final class FakeClusterFs implements AutoCloseable {
       while (true) {
         SocketChannel peer = server.accept();
         peers.add(peer);
-        Thread.ofVirtual().start(() -> serve(peer, answers));
+        serving.add(Thread.ofVirtual().start(() -> serve(peer, answers)));
       }
     } catch (IOException closed) {
       requests.add("closed");
@@ -57,15 +59,22 @@ final class FakeClusterFs implements AutoCloseable {
     }
   }
 
+  /** Gone as a process is: the kernel hears of a socket's end only when no thread waits on it. */
   @Override
   public void close() {
     try {
       server.close();
+      accepting.join();
       for (SocketChannel peer : peers) {
         peer.close();
       }
+      for (Thread thread : serving) {
+        thread.join();
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }
