@@ -290,6 +290,12 @@ class RunningDisksTest {
     assertThat(state()).isEqualTo("paused");
   }
 
+  @Test
+  void aGuestThatIsPausedWhileItStandsStillStaysSo() throws Exception {
+    node.at().blocks(VM).whileStill(() -> node.guests.machines().pause(VM, true, false));
+    assertThat(state()).isEqualTo("paused");
+  }
+
   private String state() throws IOException, InterruptedException {
     return node.guests.status(VM).run().orElseThrow().qmpStatus();
   }

@@ -213,8 +213,13 @@ public final class Blocks {
   public void endStill() throws IOException, InterruptedException {
     if (Files.exists(beside(STILL))) {
       execute("cont", Map.of());
-      Files.delete(beside(STILL));
+      forgetStill();
     }
+  }
+
+  /** From now on the guest stands still because somebody wants it to. */
+  public void forgetStill() throws IOException {
+    Files.deleteIfExists(beside(STILL));
   }
 
   /**
