@@ -181,6 +181,30 @@ class NetworkChangesTest {
   }
 
   @Test
+  void aTaskThatIsStoppedTwiceStillPutsTheNetworkBack() throws IOException {
+    Files.createDirectories(root.resolve("usr/sbin"));
+    Files.createFile(root.resolve("usr/sbin/ifreload"));
+    call(Verb.PUT, "/vmbr0", "type", "bridge", "cidr", "198.51.100.1/24");
+    Thread task = Thread.currentThread();
+    List<String> loaded = new ArrayList<>();
+    HostCommands host =
+        argv -> {
+          if (argv.getFirst().equals("ifreload")) {
+            task.interrupt();
+            Thread.sleep(1);
+            loaded.add(Files.readString(file));
+          }
+          return "";
+        };
+    NetworkFiles files = new NetworkFiles(root);
+    Reload reload = new Reload(root, files, host, () -> ALL, Duration.ZERO);
+    table = new MethodTable(List.of(new NetworkChanges(files, reload)));
+    call(Verb.PUT, "");
+    var unused = Thread.interrupted();
+    assertThat(loaded).containsExactly(BEFORE);
+  }
+
+  @Test
   void whatADaemonBeganAndDidNotEndIsEnded() throws IOException {
     Files.move(file, file.resolveSibling("interfaces.before"));
     Files.writeString(file, "iface vmbr0 inet static\n\taddress 198.51.100.1/24\n");
