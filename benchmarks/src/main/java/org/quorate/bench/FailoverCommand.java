@@ -1,6 +1,7 @@
 package org.quorate.bench;
 
 import org.quorate.bench.failover.FailoverBench;
+import org.quorate.bench.failover.Setting;
 import org.quorate.lab.plan.LabPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  ./bench failover --runs 20",
       "  ./bench failover --runs 20 --token 500",
+      "  ./bench failover --without-devices",
       "  ./bench failover --runs 1 --timeline   what happens when?"
     })
 final class FailoverCommand extends BenchCommand {
@@ -33,9 +35,15 @@ final class FailoverCommand extends BenchCommand {
       description = "Corosync's token, with a coefficient of 0 (default: a new cluster's).")
   int token;
 
+  @Option(
+      names = "--without-devices",
+      description = "No node has a fence device: a lost one's lease is waited for.")
+  boolean withoutDevices;
+
   @Override
   public Integer call() throws Exception {
-    new FailoverBench(LabPaths.fromProperties().home(), Math.max(1, runs), timeline, token, out)
+    Setting setting = new Setting(token, !withoutDevices);
+    new FailoverBench(LabPaths.fromProperties().home(), Math.max(1, runs), timeline, setting, out)
         .run();
     return 0;
   }

@@ -32,16 +32,15 @@ public final class FailoverBench {
   private final LabPaths paths;
   private final int runs;
   private final boolean timelines;
-  private final int tokenMs;
+  private final Setting setting;
   private final PrintStream out;
 
   /**
    * @param home the repository's root
    * @param timelines whether each cut's own is printed
-   * @param tokenMs Corosync's token, without a coefficient; 0 for what a new cluster has
    */
-  public FailoverBench(Path home, int runs, boolean timelines, int tokenMs, PrintStream out) {
-    this.tokenMs = tokenMs;
+  public FailoverBench(Path home, int runs, boolean timelines, Setting setting, PrintStream out) {
+    this.setting = setting;
     this.paths = new LabPaths(home, home.resolve("benchmarks/target/failover"));
     this.runs = runs;
     this.timelines = timelines;
@@ -58,22 +57,28 @@ public final class FailoverBench {
     List<Phases> all = new ArrayList<>();
     try {
       LabPlan plan = new BringUp(paths, new Progress(out)).up(Optional.of(NODES), true);
-      if (tokenMs > 0) {
-        setToken(plan);
+      if (setting.tokenMs() > 0) {
+        setToken(plan, setting.tokenMs());
+      }
+      if (!setting.fenceDevices()) {
+        var removed =
+            new NodeShell(paths)
+                .command(plan.nodes().getFirst(), "rm", "/etc/pve/ha/fence.cfg")
+                .check();
       }
       measure(plan, all);
     } finally {
       var unused = new Removal(paths).down();
       if (!all.isEmpty()) {
         say("");
-        Phases.table(all, tokenMs).forEach(line -> say("%s", line));
+        Phases.table(all, setting).forEach(line -> say("%s", line));
       }
     }
     say("%s", Machine.after(Machine.load()));
   }
 
   /** As an administrator does: in /etc/pve, with the next version. */
-  private void setToken(LabPlan plan) {
+  private void setToken(LabPlan plan, int tokenMs) {
     NodeShell shell = new NodeShell(paths);
     LabNode first = plan.nodes().getFirst();
     String file = "/etc/pve/corosync.conf";

@@ -3,7 +3,6 @@ package org.quorate.bench.failover;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.quorate.lab.demo.Recovery;
 
@@ -11,7 +10,7 @@ import org.quorate.lab.demo.Recovery;
  * What one guest's absence consisted of, in milliseconds.
  *
  * @param membershipMs from the cut until a survivor knew that the node was gone: Corosync's part
- * @param proofMs until the fence device had said that it is off
+ * @param proofMs until the fence device had said that it is off, or its lease was over
  * @param startMs until the new QEMU was there
  * @param bootMs until the guest had written to its disk: its own part
  */
@@ -19,18 +18,12 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
   /** A column of the table, with the time that is aimed at. */
   private record Column(String name, ToLongFunction<Phases> value, String aim) {}
 
-  /** What is aimed at in all, by the token that was asked for. */
-  private static final Map<Integer, String> AIMS = Map.of(0, "3.0 s, at most 4.0 s", 500, "1.6 s");
-
-  private static List<Column> columns(int tokenMs) {
+  private static List<Column> columns(Setting setting) {
     return List.of(
-        new Column(
-            "membership changed",
-            Phases::membershipMs,
-            tokenMs == 0 ? "Corosync's: 2.46 s" : "Corosync's"),
-        new Column("proven off", Phases::proofMs, "0.35 s"),
+        new Column("membership changed", Phases::membershipMs, setting.membershipAim()),
+        new Column("proven off", Phases::proofMs, setting.proofAim()),
         new Column("QEMU started", Phases::startMs, "0.15 s"),
-        new Column("restart called, in all", Phases::restartMs, AIMS.getOrDefault(tokenMs, "")),
+        new Column("restart called, in all", Phases::restartMs, setting.restartAim()),
         new Column("guest alive, in all", Phases::aliveMs, ""));
   }
 
@@ -51,7 +44,7 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
   }
 
   /** The median, fastest and slowest of each phase, a line each. */
-  static List<String> table(List<Phases> all, int tokenMs) {
+  static List<String> table(List<Phases> all, Setting setting) {
     List<String> lines = new ArrayList<>();
     lines.add(
         String.format(
@@ -62,7 +55,7 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
             "fastest",
             "slowest",
             all.size()));
-    for (Column column : columns(tokenMs)) {
+    for (Column column : columns(setting)) {
       long[] sorted = all.stream().mapToLong(column.value()).sorted().toArray();
       lines.add(
           String.format(

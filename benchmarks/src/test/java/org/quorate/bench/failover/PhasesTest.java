@@ -6,6 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PhasesTest {
+  private static final Setting USUAL = new Setting(0, true);
+
   private static Phases ofSeconds(double membership, double proof, double start, double boot) {
     return new Phases(
         Math.round(membership * 1e3),
@@ -17,7 +19,7 @@ class PhasesTest {
   @Test
   void aTableOfMediansAndExtremes() {
     List<String> table =
-        Phases.table(List.of(ofSeconds(2.4, 1, 0.5, 3), ofSeconds(2.6, 2, 0.7, 4)), 0);
+        Phases.table(List.of(ofSeconds(2.4, 1, 0.5, 3), ofSeconds(2.6, 2, 0.7, 4)), USUAL);
     assertThat(table).hasSize(6);
     assertThat(table.get(0)).contains("2 power cuts");
     assertThat(table.get(1)).matches("membership changed +2.50 +2.40 +2.60 .*");
@@ -27,6 +29,7 @@ class PhasesTest {
 
   @Test
   void oneCutIsItsOwnMedian() {
-    assertThat(Phases.table(List.of(ofSeconds(2, 1, 1, 1)), 0).get(4)).contains("4.00     4.00");
+    assertThat(Phases.table(List.of(ofSeconds(2, 1, 1, 1)), USUAL).get(4))
+        .contains("4.00     4.00");
   }
 }
