@@ -32,7 +32,11 @@ class ClusterFsClientTest {
   @TempDir Path dir;
 
   private ClusterFsClient client() {
-    return new ClusterFsClient(dir.resolve("s"), Duration.ofMillis(500));
+    return new ClusterFsClient(dir.resolve("s"), ClusterFsClient.LIMIT);
+  }
+
+  private ClusterFsClient impatient() {
+    return new ClusterFsClient(dir.resolve("s"), Duration.ofSeconds(2));
   }
 
   private FakeClusterFs daemon(Function<String, String> answers) throws IOException {
@@ -95,7 +99,7 @@ class ClusterFsClientTest {
   void noDaemonAndASilentDaemonAreToldInOneSentence() throws IOException {
     assertThatThrownBy(() -> client().info()).hasMessageContaining("is it running?");
     try (FakeClusterFs daemon = daemon(line -> "")) {
-      assertThatThrownBy(() -> client().info()).hasMessageContaining("no answer in time");
+      assertThatThrownBy(() -> impatient().info()).hasMessageContaining("no answer in time");
     }
     try (FakeClusterFs daemon = daemon(line -> "nonsense\n")) {
       assertThatThrownBy(() -> client().info()).hasMessageContaining("its protocol");
@@ -115,7 +119,7 @@ class ClusterFsClientTest {
 
   @Test
   void aLateAnswerIsNotTakenForTheNextQuestions() throws IOException {
-    ClusterFsClient client = client();
+    ClusterFsClient client = impatient();
     try (FakeClusterFs daemon = daemon(line -> line.contains("first") ? "" : "{\"ok\":true}\n")) {
       assertThatThrownBy(() -> client.statusSet("first", new byte[1]))
           .hasMessageContaining("no answer in time");

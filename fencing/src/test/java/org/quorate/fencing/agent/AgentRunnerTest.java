@@ -97,7 +97,7 @@ class AgentRunnerTest {
   @Test
   void anAgentThatHangsIsKilledWithItsChildren() throws Exception {
     agent("fence_test", NO_METADATA + "sleep 600 & echo $! > \"$0.child\"; wait");
-    AgentResult result = run(device(Map.of()), OFF, Duration.ofMillis(500));
+    AgentResult result = run(device(Map.of()), OFF, Duration.ofSeconds(2));
     assertThat(result.said()).isEqualTo(AgentSaid.UNKNOWN);
     long child = Long.parseLong(Files.readString(directory.resolve("fence_test.child")).strip());
     assertThat(

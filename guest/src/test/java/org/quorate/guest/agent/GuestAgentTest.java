@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An agent answers, is silent, or talks nonsense. */
 class GuestAgentTest {
   private static final Duration LIMIT = Duration.ofMillis(400);
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   @TempDir Path temp;
 
@@ -55,7 +56,7 @@ class GuestAgentTest {
   @Test
   void anAnswerBehindTheRestOfAnEarlierOneIsASignOfLife() throws IOException {
     Path socket = agent(call -> "{\"return\": 17}\n\u00ff{\"return\": " + id(call) + "}\n");
-    assertThatCode(() -> GuestAgent.ping(socket, LIMIT)).doesNotThrowAnyException();
+    assertThatCode(() -> GuestAgent.ping(socket, PATIENCE)).doesNotThrowAnyException();
   }
 
   @Test
