@@ -246,7 +246,7 @@ public final class Monitors {
   void awaitQuorum(String id) throws IOException, InterruptedException {
     patiently(
         () -> {
-          for (JsonNode name : place.json("quorum_status").path("quorum_names")) {
+          for (JsonNode name : quorumAfterStartOf(id)) {
             if (name.asString("").equals(id)) {
               return id;
             }
@@ -259,6 +259,17 @@ public final class Monitors {
                   + id
                   + ".log");
         });
+  }
+
+  private JsonNode quorumAfterStartOf(String id) throws IOException {
+    try {
+      return place.json("quorum_status").path("quorum_names");
+    } catch (IOException silent) {
+      throw new IOException(
+          "monitor '%s' was started and Ceph does not answer (%s): see 'systemctl status %s'"
+              .formatted(id, silent.getMessage(), Daemons.unit(Kind.MONITOR, id)),
+          silent);
+    }
   }
 
   /** Removes this node's monitor, which must not be needed for a majority. */
