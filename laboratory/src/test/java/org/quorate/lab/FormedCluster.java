@@ -34,7 +34,7 @@ final class FormedCluster {
   /** Brings up a lab as if it had just been made. */
   void up() throws IOException {
     Path directory = paths.state().resolveSibling("formed-" + plan.size());
-    LabPaths kept = new LabPaths(paths.home(), directory.resolve(product()));
+    LabPaths kept = new LabPaths(paths.home(), directory.resolve(origin()));
     Removal old = new Removal(paths);
     Path lock = paths.state().resolveSibling("formed-" + plan.size() + ".lock");
     Files.createDirectories(lock.getParent());
@@ -59,10 +59,16 @@ final class FormedCluster {
     var unused = lab.down();
   }
 
-  /** Another product's disks would hide what this one does at its first start. */
-  private String product() throws IOException {
+  /**
+   * Another product's disks would hide what this one does at its first start, and older ones lack
+   * the users of packages that were installed since.
+   */
+  private String origin() throws IOException {
     Path built = paths.product().resolve("classpath");
-    return "by-" + Files.getLastModifiedTime(built).toMillis();
+    return "by-%d-with-%d"
+        .formatted(
+            Files.getLastModifiedTime(built).toMillis(),
+            Files.getLastModifiedTime(Path.of("/etc/passwd")).toMillis());
   }
 
   private void copy(LabPaths from, LabPaths to) throws IOException {
