@@ -27,7 +27,9 @@ public final class RunningMachines {
   public void pause(VmId vmid, boolean paused, boolean ignoreLock)
       throws IOException, InterruptedException {
     var unused = command(vmid, ignoreLock, paused ? "stop" : "cont", Map.of());
-    at.blocks(vmid).forgetStill();
+    if (paused) {
+      at.blocks(vmid).forgetStill();
+    }
   }
 
   /** Presses keys of the guest's keyboard together: {@code ctrl}, {@code alt}, {@code delete}. */
