@@ -19,6 +19,7 @@
   <!-- A module is a capability. Arrows point one way: a module may use only those listed before it, and of
        those only what ARCHITECTURE.md allows; ArchitectureTest in dist holds it. -->
   <modules>
+    <module>testing</module> <!-- for the tests of all others -->
     <module>model</module>
     <module>corosync</module>
     <module>clusterfs</module>
@@ -71,6 +72,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>testing</artifactId><version>${project.version}</version><scope>test</scope></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>corosync</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>clusterfs</artifactId><version>${project.version}</version></dependency>
@@ -104,7 +106,7 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.0</version><scope>test</scope></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>0.30.0</version><scope>test</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version><scope>test</scope></dependency>
-      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version><scope>test</scope></dependency>
+      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -241,7 +243,7 @@
           <!-- jqwik remembers what failed in one file, which two JVMs cannot share. -->
           <argLine>${test.jvm.args} ${test.jvm.speed} -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
           <forkCount>${test.jvms}</forkCount>
-          <excludedGroups>lab</excludedGroups>
+          <groups>none()</groups> <!-- a tag names a suite -->
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>
@@ -298,19 +300,20 @@
       </properties>
     </profile>
     <profile>
-      <!-- The tests that need root, namespaces and the packages `./lab` installs. -->
-      <id>lab</id>
+      <!-- -Dsuite=NAME: the tests with that tag, one class at a time. They need root and what ./check installs. -->
+      <id>suite</id>
+      <activation>
+        <property><name>suite</name></property>
+      </activation>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <excludedGroups combine.self="override" />
-              <groups>lab</groups>
+              <groups>${suite}</groups>
               <forkCount>1</forkCount>
               <reportsDirectory>${project.build.directory}/lab-reports</reportsDirectory>
-              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
               <runOrder>alphabetical</runOrder>
             </configuration>
           </plugin>

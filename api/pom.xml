@@ -89,9 +89,8 @@
       <artifactId>bcutil-jdk18on</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
 </project>

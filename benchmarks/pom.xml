@@ -60,6 +60,10 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -29,9 +29,8 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
 </project>

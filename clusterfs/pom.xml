@@ -41,13 +41,12 @@
       <artifactId>java-diff-utils</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer-junit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
   <build>

@@ -75,6 +75,10 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

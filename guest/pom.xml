@@ -37,24 +37,25 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
 
   <profiles>
     <profile>
-      <id>lab</id>
+      <id>suite</id>
+      <activation>
+        <property><name>suite</name></property>
+      </activation>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <!-- Two at a time, each on a host of its own: bridges, ports and processes have fixed names. -->
+              <!-- On a host of its own: bridges, ports and processes have fixed names. -->
               <jvm>${project.basedir}/../laboratory/src/test/own-host/bin/java</jvm>
-              <forkCount>2</forkCount>
             </configuration>
           </plugin>
         </plugins>

@@ -41,9 +41,8 @@
       <artifactId>slf4j-simple</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -25,24 +25,25 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
 
   <profiles>
     <profile>
-      <id>lab</id>
+      <id>suite</id>
+      <activation>
+        <property><name>suite</name></property>
+      </activation>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <!-- Labs mostly wait: two at a time, each on a host of its own. -->
+              <!-- On a host of its own, so that nothing of a lab outlives its tests. -->
               <jvm>${project.basedir}/src/test/own-host/bin/java</jvm>
-              <forkCount>2</forkCount>
             </configuration>
           </plugin>
         </plugins>

@@ -11,4 +11,10 @@
   <artifactId>model</artifactId>
   <name>Quorate model</name>
   <description>Value types and file formats everyone speaks</description>
+  <dependencies>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -36,5 +36,9 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
 </project>

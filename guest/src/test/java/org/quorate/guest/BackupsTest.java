@@ -24,6 +24,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.Suite;
 
 /** Guests that are saved and come back, with what was on their disks. */
 class BackupsTest {
@@ -214,7 +215,7 @@ class BackupsTest {
   }
 
   @Test
-  @Tag("lab")
+  @Tag(Suite.STORAGE)
   void aRunningGuestIsSavedAsItWasAtOneMoment() throws Exception {
     node.guests.set(
         VM,

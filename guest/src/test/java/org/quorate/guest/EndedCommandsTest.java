@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
+import org.quorate.testing.Suite;
 
 /** Whatever step of a command fails, or is the last before somebody stops it, nothing is left. */
 class EndedCommandsTest {
@@ -253,7 +254,7 @@ class EndedCommandsTest {
         .contains("900120: " + told);
   }
 
-  @Tag("lab")
+  @Tag(Suite.GUESTS)
   @ParameterizedTest
   @MethodSource("ofRunningGuests")
   void aRunningGuestGoesOnOrEnded(EndedCommand command, EndedSteps.End end) throws Exception {

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
+import org.quorate.testing.Suite;
 
 /** A guest whose disk is on an iSCSI server, which QEMU itself opens. */
-@Tag("lab")
+@Tag(Suite.STORAGE)
 class IscsiGuestTest extends TwoNodes {
   private static final int BYTES = 16 << 20;
 

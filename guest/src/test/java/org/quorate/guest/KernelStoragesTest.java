@@ -20,6 +20,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.Suite;
 
 /**
  * Running guests on what a host's kernel brings: thin LVM, ZFS and a mounted NFS server. {@code
@@ -27,7 +28,7 @@ import org.quorate.storage.process.Program;
  * {@code data} each, ZFS datasets of the same names in {@code rpool}, and an NFS server in its own
  * kernel.
  */
-@Tag("lab")
+@Tag(Suite.KERNEL_STORAGE)
 @EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
 class KernelStoragesTest extends ReplicatedGuest {
   @BeforeEach

@@ -29,9 +29,10 @@ import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.NodeName;
+import org.quorate.testing.Suite;
 
 /** Real QEMUs that hand a guest to each other over TLS. */
-@Tag("lab")
+@Tag(Suite.GUESTS)
 class LiveMigrationTest extends TwoNodes {
   @Test
   void aRunningGuestMovesAndComesBack() throws Exception {

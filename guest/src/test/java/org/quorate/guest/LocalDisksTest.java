@@ -21,9 +21,10 @@ import org.quorate.guest.migration.Terms;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.Suite;
 
 /** Running guests that move with the disks that only their node has. */
-@Tag("lab")
+@Tag(Suite.GUESTS)
 class LocalDisksTest extends TwoNodes {
   /** Adds disks that only the guest's node has, and starts it again. */
   private void withOwnDisks() throws Exception {

@@ -28,9 +28,10 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.block.Programs;
 import org.quorate.storage.nfs.NfsStorage;
+import org.quorate.testing.Suite;
 
 /** Disks on an NFS server that the host does not mount: QEMU opens them itself. */
-@Tag("lab")
+@Tag(Suite.STORAGE)
 class NfsGuestTest extends ReplicatedGuest {
   private static final String FILER = "\nnfs: filer\n" + NfsServer.OPTIONS;
   private static final StorageDefinition DEFINITION =

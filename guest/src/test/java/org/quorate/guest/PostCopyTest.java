@@ -18,9 +18,10 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.storage.process.Whole;
+import org.quorate.testing.Suite;
 
 /** A guest that changes its memory faster than it is sent goes over first, and the rest follows. */
-@Tag("lab")
+@Tag(Suite.GUESTS)
 class PostCopyTest extends TwoNodes {
   private static final Terms SLOW = new Terms(1 << 20, 5, Optional.empty()).withPostCopy();
 

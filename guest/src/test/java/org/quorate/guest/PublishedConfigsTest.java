@@ -40,13 +40,14 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.Suite;
 
 /**
  * Configurations that people published are taken by the installed QEMU: each machine is built and
  * answers, paused, with empty disks and without what only its owner's host has (PCI devices,
  * bridges, so much memory).
  */
-@Tag("lab")
+@Tag(Suite.GUESTS)
 class PublishedConfigsTest {
   private static final Path CONFIGS = Path.of("../../shared/vm-configs");
   private static final HostProbe PROBE = HostProbe.of(TestedQemu.BINARY);

@@ -15,9 +15,10 @@ import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
 import org.quorate.model.NodeName;
+import org.quorate.testing.Suite;
 
 /** Real disks that are copied to another node while their guest runs, and when it does not. */
-@Tag("lab")
+@Tag(Suite.STORAGE)
 class ReplicationTest extends ReplicatedGuest {
   private static final int SLOW = 1 << 20;
 

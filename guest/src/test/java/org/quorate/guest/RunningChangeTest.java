@@ -20,10 +20,11 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
 
 /** Changes of a guest while a real QEMU runs it. */
-@Tag("lab")
+@Tag(Suite.GUESTS)
 class RunningChangeTest {
   private static final VmId VM = new VmId(100);
   private static final Duration LIMIT = Duration.ofSeconds(10);

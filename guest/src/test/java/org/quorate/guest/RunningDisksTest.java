@@ -29,9 +29,10 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.Suite;
 
 /** Disks of guests in a real QEMU, in which only the firmware runs. */
-@Tag("lab")
+@Tag(Suite.GUESTS)
 @Timeout(300)
 class RunningDisksTest {
   private static final VmId VM = new VmId(900_101);

@@ -29,9 +29,10 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.Suite;
 
 /** Guests in a real QEMU: only the firmware runs, which is enough to be a process with disks. */
-@Tag("lab")
+@Tag(Suite.GUESTS)
 class RunningGuestTest {
   private static final VmId VM = new VmId(100);
   private static final NodeName NODE = new NodeName("node1");

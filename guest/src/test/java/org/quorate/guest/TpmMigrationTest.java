@@ -7,9 +7,10 @@ import static org.awaitility.Awaitility.await;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.Suite;
 
 /** What a running guest's TPM holds stays with the guest, wherever that goes on. */
-@Tag("lab")
+@Tag(Suite.GUESTS)
 class TpmMigrationTest extends TwoNodes {
   private void withTpm(String storage) throws Exception {
     source.stop(VM, false, Progress.SILENT);

@@ -20,13 +20,14 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
+import org.quorate.testing.Suite;
 
 /**
  * The users' first complaint: a network that blinks resets every host. Here it resets none: a node
  * that lost its cluster stops its HA guests, proves that they are gone, and stays up. The tests
  * share one lab, in order.
  */
-@Tag("lab")
+@Tag(Suite.HA)
 @TestMethodOrder(OrderAnnotation.class)
 class BlinkingNetworkTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -33,12 +33,13 @@ import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 import org.quorate.lab.supervisor.Request.Operation;
 import org.quorate.lab.supervisor.SupervisorClient;
+import org.quorate.testing.Suite;
 
 /**
  * A real lab of three nodes: it survives a power cut, the death of every daemon, an isolated node
  * and a crash of its own supervisor, and leaves nothing behind. The tests share one lab, in order.
  */
-@Tag("lab")
+@Tag(Suite.CLUSTER)
 @TestMethodOrder(OrderAnnotation.class)
 @SuppressWarnings("SystemOut") // the lab's progress belongs into the test's output
 class LabTest {

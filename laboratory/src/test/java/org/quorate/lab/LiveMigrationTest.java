@@ -31,13 +31,14 @@ import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.supervisor.SupervisorClient;
+import org.quorate.testing.Suite;
 
 /**
  * A guest moves between nodes while it runs, and whatever is killed or cut in the middle, it goes
  * on where it was or where it went: the same boot, no foreign write on its disk, one QEMU, and one
  * copy of the disk that only its node has. The tests share one lab, in order.
  */
-@Tag("lab")
+@Tag(Suite.MIGRATION)
 @TestMethodOrder(OrderAnnotation.class)
 @SuppressWarnings("SystemOut") // the lab's progress belongs into the test's output
 class LiveMigrationTest {

@@ -15,12 +15,13 @@ import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.supervisor.Request.Operation;
 import org.quorate.lab.supervisor.SupervisorClient;
+import org.quorate.testing.Suite;
 
 /**
  * Who shuts a node down in order decides by the policy what its guests do, and no watchdog and no
  * fence device is needed for it. The tests share one lab, in order.
  */
-@Tag("lab")
+@Tag(Suite.HA)
 @TestMethodOrder(OrderAnnotation.class)
 class ShutdownPolicyTest {
   /** A guest has 60 s to shut down. */

@@ -10,13 +10,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.plan.LabNode;
+import org.quorate.testing.Suite;
 
 /**
  * A guest that runs and does not answer is restarted after its strikes, and left alone when it may
  * not be. A page on the node stands in for the guest's, which serves none: while it is gone, the
  * guest is silent.
  */
-@Tag("lab")
+@Tag(Suite.HA)
 class SilentGuestTest {
   private static final Duration LIMIT = Duration.ofSeconds(120);
   private static final String SERVICE = HeartbeatGuest.SERVICE;

@@ -26,12 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.Message;
 import org.quorate.clusterfs.wire.TreeMessage;
+import org.quorate.testing.Suite;
 
 /**
  * The behaviour of a mounted pmxcfs, fact by fact, by system calls on a real mount; source: the
  * measured list of real pmxcfs nodes, sections Behaviour and Virtual files.
  */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class FuseErrnoTest {
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;

@@ -20,9 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.wire.TreeMessage;
+import org.quorate.testing.Suite;
 
 /** What readers see of a file whose name goes to another, or is gone. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class ReplacedFilesTest {
   @TempDir Path dir;
   private MountedNode node;

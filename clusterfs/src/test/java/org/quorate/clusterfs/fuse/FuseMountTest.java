@@ -28,9 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.View;
+import org.quorate.testing.Suite;
 
 /** The real kernel on a tree in memory. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class FuseMountTest {
   private final MemoryTree tree = new MemoryTree();
   @TempDir Path dir;

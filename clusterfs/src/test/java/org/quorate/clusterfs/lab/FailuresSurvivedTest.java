@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.testing.Suite;
 
 /**
  * How many of four and more nodes may be lost at once: {@code /etc/pve} can be written after them,
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * witness all, for its vote counts only for nodes that Corosync and the daemons see alike. Two
  * nodes with a witness are in {@link QuorumDeviceTest}, three nodes in {@link ThreeNodesTest}.
  */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class FailuresSurvivedTest {
   @ParameterizedTest(name = "{0} nodes, witness {2}: {1}")
   @CsvSource({"4,1,false", "4,2,true", "5,2,false", "7,3,false"})

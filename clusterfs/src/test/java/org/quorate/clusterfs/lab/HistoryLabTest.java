@@ -19,9 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.HistoryEntry;
 import org.quorate.model.UserId;
+import org.quorate.testing.Suite;
 
 /** The history of a real daemon, written by real programs. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class HistoryLabTest {
   @TempDir Path dir;
   private Space space;

@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.testing.Suite;
 
 /** Foreign programs ask a real daemon by libqb's own client. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class IpcServiceTest {
   private static final int USUAL_MESSAGE_MAX = 2 << 20;
   private static final String ROOT = "0:0";

@@ -11,9 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.Suite;
 
 /** While the cluster confirms nothing, who only asks is answered. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class IpcStuckTest {
   @TempDir Path dir;
   private Space space;

@@ -18,9 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.testing.Suite;
 
 /** A member whose cluster is gone is repaired without it, and is a member again afterwards. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class LocalModeTest {
   @TempDir Path dir;
   private Space space;

@@ -17,12 +17,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.Suite;
 
 /**
  * Two daemons, a real Corosync, and a real quorum device, which votes but keeps no data; every test
  * leaves the cluster whole.
  */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QuorumDeviceTest {
   private static final Pattern QUORATE = Pattern.compile("Quorate: +Yes");

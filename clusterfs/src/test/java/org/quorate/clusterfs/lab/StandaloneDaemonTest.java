@@ -16,9 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.testing.Suite;
 
 /** One node without corosync.conf. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class StandaloneDaemonTest {
   @TempDir Path dir;
   private Space space;

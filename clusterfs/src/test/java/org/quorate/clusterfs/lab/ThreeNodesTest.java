@@ -30,9 +30,10 @@ import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.LockHolder;
 import org.quorate.clusterfs.client.Watch;
 import org.quorate.model.NodeName;
+import org.quorate.testing.Suite;
 
 /** Three daemons on a real Corosync; every test leaves the cluster whole. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ThreeNodesTest {
   private RealCluster cluster;

@@ -11,9 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.Suite;
 
 /** Shows that every library works against a real corosync, also after its crash. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 class CorosyncLabTest {
   private static final Path COROSYNC = Path.of("/usr/sbin/corosync");
 

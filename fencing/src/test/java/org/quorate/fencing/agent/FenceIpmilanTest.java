@@ -23,9 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.fencing.ledger.AgentSaid;
 import org.quorate.fencing.ledger.FenceAction;
+import org.quorate.testing.Suite;
 
 /** The real fence_ipmilan switches off a real (simulated) BMC, without showing secrets. */
-@Tag("lab")
+@Tag(Suite.HA)
 class FenceIpmilanTest {
 
   @TempDir Path directory;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.Suite;
 
 /**
  * The agents of the package fence-agents: which of them prove that a node is off, by the actions
@@ -66,7 +67,7 @@ class PackagedAgentsTest {
 
   /** All that are installed, by their real metadata. */
   @Test
-  @Tag("lab")
+  @Tag(Suite.HA)
   void everyInstalledAgentIsJudgedByItsMetadataAsByItsName() throws Exception {
     Assumptions.assumeTrue(
         Files.isExecutable(AGENTS.resolve("fence_ipmilan")), "needs the package fence-agents");
@@ -90,7 +91,7 @@ class PackagedAgentsTest {
 
   /** The package's own library reads what is given to it: every value arrives as it is. */
   @Test
-  @Tag("lab")
+  @Tag(Suite.HA)
   void valuesThatAgentsWouldTrimArriveWhole() throws Exception {
     Path library = Path.of("/usr/share/fence/fencing.py");
     Assumptions.assumeTrue(Files.exists(library), "needs the package fence-agents");

@@ -16,9 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.Suite;
 
 /** Against QEMU's own agent, which serves a local socket here instead of a guest's port. */
-@Tag("lab")
+@Tag(Suite.GUESTS)
 class RealAgentTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 

@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.storage.DiskSize;
+import org.quorate.testing.Suite;
 
-@Tag("lab")
+@Tag(Suite.STORAGE)
 class RecalledBitmapTest {
   @Test
   void qemuMarksWhatTheStorageTold(@TempDir Path dir) throws Exception {

@@ -9,8 +9,9 @@ import java.net.Socket;
 import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.Suite;
 
-@Tag("lab")
+@Tag(Suite.GUESTS)
 class TcpOptionsTest {
   @Test
   void onlyConnectionsToThePortAreWatched() throws IOException {

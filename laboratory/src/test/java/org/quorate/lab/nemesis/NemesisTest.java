@@ -8,9 +8,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.lab.plan.LabPaths;
+import org.quorate.testing.Suite;
 
 /** Short runs of what {@code ./lab nemesis} does for long. */
-@Tag("lab")
+@Tag(Suite.CLUSTERFS)
 @SuppressWarnings("SystemOut") // what happened belongs into the test's output
 class NemesisTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();

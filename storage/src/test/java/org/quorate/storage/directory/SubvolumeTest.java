@@ -26,9 +26,10 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.Programs;
+import org.quorate.testing.Suite;
 
 /** Proxmox VE's layout on a real btrfs, in a file of the test's own. */
-@Tag("lab")
+@Tag(Suite.STORAGE)
 class SubvolumeTest {
   private static final VmId VM = new VmId(100);
   private static final DiskSize SIZE = DiskSize.parse("4M");

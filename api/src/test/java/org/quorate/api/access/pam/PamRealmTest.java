@@ -10,9 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.access.PasswordCheck;
+import org.quorate.testing.Suite;
 
 /** The real libpam with services of the test's own. */
-@Tag("lab")
+@Tag(Suite.HOSTS)
 class PamRealmTest {
   private static final Path PAM = Path.of("/etc/pam.d");
 

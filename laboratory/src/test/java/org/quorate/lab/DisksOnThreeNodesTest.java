@@ -14,16 +14,17 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.plan.LabNode;
+import org.quorate.testing.Suite;
 
 /**
  * A guest leaves a node that alone lost its storage, and meanwhile another one's disk goes where an
  * administrator sends it, without a new boot. It takes minutes: './check --long' asks for it by its
  * name, which no ordinary run picks up.
  */
-@Tag("lab")
+@Tag(Suite.STORAGE)
 @TestMethodOrder(OrderAnnotation.class)
 @SuppressWarnings("SystemOut") // how long the guest stood still is for people
-class DisksOnThreeNodes {
+class DisksOnThreeNodesTest {
   /** The HA manager lets two minutes pass before it acts. */
   private static final Duration LIMIT = Duration.ofMinutes(4);
 

@@ -34,15 +34,16 @@ import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.supervisor.Request;
 import org.quorate.lab.supervisor.SupervisorClient;
+import org.quorate.testing.Suite;
 
 /**
  * Each phase of a disk's move meets each fault, 20 times in all, while the guest writes to that
  * disk. Afterwards the guest runs once, its disk has every block, and nothing else is allocated. It
  * takes half an hour: './check --long' asks for it by its name, which no ordinary run picks up.
  */
-@Tag("lab")
+@Tag(Suite.DISK_MOVES)
 @SuppressWarnings("SystemOut") // what came of each fault belongs into the test's output
-class DiskMovesUnderFaults {
+class DiskMovesUnderFaultsTest {
   /** A target remembers a move for 105 s. */
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

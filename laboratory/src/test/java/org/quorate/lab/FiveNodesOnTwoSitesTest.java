@@ -18,14 +18,15 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.supervisor.Request;
 import org.quorate.lab.supervisor.SupervisorClient;
+import org.quorate.testing.Suite;
 
 /**
  * The lines of docs/two-sites.md make a cluster that outlives the loss of a site. It takes many
  * minutes: './check --long' asks for it by its name, which no ordinary run picks up.
  */
-@Tag("lab")
+@Tag(Suite.SITES)
 @TestMethodOrder(OrderAnnotation.class)
-class FiveNodesOnTwoSites {
+class FiveNodesOnTwoSitesTest {
   private static final Duration LIMIT = Duration.ofMinutes(6);
 
   @RegisterExtension static final TestLab LAB = new TestLab("two-sites-state", 6, LIMIT);

@@ -21,14 +21,15 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.supervisor.Request;
 import org.quorate.lab.supervisor.SupervisorClient;
+import org.quorate.testing.Suite;
 
 /**
  * The lines of docs/three-nodes.md make a Ceph on the lab's nodes, and a guest lives on it. It
  * takes minutes: './check --long' asks for it by its name, which no ordinary run picks up.
  */
-@Tag("lab")
+@Tag(Suite.CEPH)
 @TestMethodOrder(OrderAnnotation.class)
-class CephOnThreeNodes {
+class CephOnThreeNodesTest {
   private static final Duration LIMIT = Duration.ofMinutes(4);
 
   @RegisterExtension static final TestLab LAB = new TestLab("ceph-state", 3, LIMIT);

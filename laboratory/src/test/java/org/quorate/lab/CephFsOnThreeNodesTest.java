@@ -8,13 +8,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.demo.HeartbeatGuest;
+import org.quorate.testing.Suite;
 
 /**
  * A guest lives in a file of CephFS, on the Ceph of docs/three-nodes.md. It takes minutes: './check
  * --long' asks for it by its name, which no ordinary run picks up.
  */
-@Tag("lab")
-class CephFsOnThreeNodes {
+@Tag(Suite.CEPH)
+class CephFsOnThreeNodesTest {
   @RegisterExtension
   static final TestLab LAB = new TestLab("cephfs-state", 3, Duration.ofMinutes(4));
 

@@ -17,14 +17,15 @@ import org.quorate.lab.bare.BarePlan;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
+import org.quorate.testing.Suite;
 
 /**
  * Five nodes on two sites with 10 ms between them, there and back. './check --long' asks for it by
  * its name, which no ordinary run picks up.
  */
-@Tag("lab")
+@Tag(Suite.SITES)
 @SuppressWarnings("SystemOut") // how long the token takes belongs into the test's output
-class FiveNodesFarApart {
+class FiveNodesFarApartTest {
   private static final int FIRST_OF_THE_SECOND_SITE = 4;
   private static final int WAY_MS = 5;
   private static final int WRITES = 50;

@@ -10,13 +10,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.supervisor.Request;
 import org.quorate.lab.supervisor.SupervisorClient;
+import org.quorate.testing.Suite;
 
 /**
  * The lines of docs/two-nodes.md make a cluster that outlives the loss of a host. It takes minutes:
  * './check --long' asks for it by its name, which no ordinary run picks up.
  */
-@Tag("lab")
-class TwoNodesAndAWitness {
+@Tag(Suite.SITES)
+class TwoNodesAndAWitnessTest {
   private static final Duration LIMIT = Duration.ofMinutes(4);
 
   @RegisterExtension static final TestLab LAB = new TestLab("two-nodes-state", 3, LIMIT);

@@ -1,0 +1,45 @@
+package org.quorate.testing;
+
+/**
+ * The tags by which {@code ./check --suite NAME} selects tests: {@code @Tag(Suite.HA)}. A test
+ * without a tag is in the gate, and must need neither root nor a cluster.
+ */
+public final class Suite {
+  /** The one lab of the gate, which runs alone after all tests without a tag. */
+  public static final String GATE = "gate";
+
+  /** Real Corosync, and /etc/pve on FUSE mounts. */
+  public static final String CLUSTERFS = "clusterfs";
+
+  /** Joining, removing and reconfiguring the nodes of a lab; the lab itself. */
+  public static final String CLUSTER = "cluster";
+
+  /** Failover, fencing and shutdown policies in a lab. */
+  public static final String HA = "ha";
+
+  /** Guests in real QEMU on one host. */
+  public static final String GUESTS = "guests";
+
+  /** Live migration in a lab, under faults. */
+  public static final String MIGRATION = "migration";
+
+  /** Storage types and replication. */
+  public static final String STORAGE = "storage";
+
+  /** Storage types that need kernel modules; runs in a virtual machine. */
+  public static final String KERNEL_STORAGE = "kernel-storage";
+
+  /** Disk moves of running guests in a lab, under faults. */
+  public static final String DISK_MOVES = "disk-moves";
+
+  /** Real Ceph. */
+  public static final String CEPH = "ceph";
+
+  /** Two nodes with a QDevice, and five nodes on two sites. */
+  public static final String SITES = "sites";
+
+  /** What needs root on a host: PAM, block devices, watchdogs. */
+  public static final String HOSTS = "hosts";
+
+  private Suite() {}
+}
