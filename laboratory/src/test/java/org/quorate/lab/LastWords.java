@@ -1,6 +1,7 @@
 package org.quorate.lab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +59,20 @@ final class LastWords {
     Files.write(
         REPORTS.resolve("last-words-" + test + ".txt"),
         lines.stream().map(line -> line.substring(0, Math.min(WIDTH, line.length()))).toList());
+    keepLogs(REPORTS.resolve("logs-" + test), nodes);
+  }
+
+  /** The next scenario may get a fresh cluster, which replaces the nodes' disks. */
+  private void keepLogs(Path directory, List<LabNode> nodes) throws IOException {
+    Files.createDirectories(directory);
+    for (LabNode node : nodes) {
+      for (Path log : logs(node)) {
+        Files.copy(log, directory.resolve(node.name() + "-" + log.getFileName()), REPLACE_EXISTING);
+      }
+    }
+    if (Files.exists(paths.supervisorLog())) {
+      Files.copy(paths.supervisorLog(), directory.resolve("supervisor.log"), REPLACE_EXISTING);
+    }
   }
 
   private List<Path> logs(LabNode node) throws IOException {

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.demo.HeartbeatGuest;
@@ -27,7 +29,12 @@ import org.quorate.lab.setup.Removal;
 
 /** A real lab of a test class's own, up before its first test and gone after its last. */
 @SuppressWarnings("SystemOut") // the lab's progress belongs into the test's output
-final class TestLab implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback {
+final class TestLab
+    implements BeforeAllCallback,
+        BeforeEachCallback,
+        AfterTestExecutionCallback,
+        AfterEachCallback,
+        AfterAllCallback {
   /** With this, single tests of a long class go on with the disks that its last run left. */
   private static final String AGAIN = "lab.again";
 
@@ -41,6 +48,18 @@ final class TestLab implements BeforeAllCallback, AfterTestExecutionCallback, Af
 
   private final Duration limit;
 
+  /** Set by {@link #freshAfterFailure}, before the lab starts. */
+  private boolean freshAfterFailure;
+
+  /** Set by {@link #formedFromScratch}, before the lab starts. */
+  private boolean fromScratch;
+
+  /** Whether the next scenario gets a fresh cluster; reset when it got one. */
+  private boolean discarded;
+
+  /** Whether the current scenario's failure has been reported; reset before each scenario. */
+  private boolean reported;
+
   /**
    * @param name of the lab's directory under {@code target}
    * @param limit of each command and of each wait
@@ -53,6 +72,26 @@ final class TestLab implements BeforeAllCallback, AfterTestExecutionCallback, Af
     this.limit = limit;
   }
 
+  /**
+   * Gives the scenario after a failed one a fresh cluster. For classes whose scenarios establish
+   * their own preconditions: what a {@code @BeforeAll} method made is gone then.
+   */
+  TestLab freshAfterFailure() {
+    freshAfterFailure = true;
+    return this;
+  }
+
+  /** Forms the cluster and uses it as it is: for a lab that runs alone, this saves one boot. */
+  TestLab formedFromScratch() {
+    fromScratch = true;
+    return this;
+  }
+
+  /** The current scenario changes the cluster for good, so the next one gets a fresh cluster. */
+  void discardAfterScenario() {
+    discarded = true;
+  }
+
   @Override
   public void beforeAll(ExtensionContext context) throws IOException {
     assertThat(paths.product().resolve("classpath"))
@@ -60,15 +99,39 @@ final class TestLab implements BeforeAllCallback, AfterTestExecutionCallback, Af
         .exists();
     if (Boolean.getBoolean(AGAIN)) {
       var unused = new BringUp(paths, progress).up(Optional.of(plan.size()), false, false);
+    } else if (fromScratch) {
+      var unused = new BringUp(paths, progress).up(Optional.of(plan.size()), true);
     } else {
       new FormedCluster(paths, plan, progress).up();
     }
   }
 
   @Override
+  public void beforeEach(ExtensionContext context) throws IOException {
+    reported = false;
+    progress.say("-- " + context.getDisplayName());
+    if (discarded) {
+      new FormedCluster(paths, plan, progress).up();
+      discarded = false;
+    }
+  }
+
+  @Override
   public void afterTestExecution(ExtensionContext context) throws IOException {
+    reportFailure(context);
+  }
+
+  /** Also sees failures of {@code @BeforeEach} and {@code @AfterEach} methods. */
+  @Override
+  public void afterEach(ExtensionContext context) throws IOException {
+    discarded |= freshAfterFailure && context.getExecutionException().isPresent();
+    reportFailure(context);
+  }
+
+  private void reportFailure(ExtensionContext context) throws IOException {
     Throwable failure = context.getExecutionException().orElse(null);
-    if (failure != null) {
+    if (failure != null && !reported) {
+      reported = true;
       String test =
           context.getRequiredTestClass().getSimpleName()
               + "."
