@@ -1,5 +1,7 @@
 package org.quorate.testing;
 
+import java.nio.file.Path;
+
 /**
  * The seed of every random test. It is fixed, so that a commit gets the same verdict in each run;
  * the suite {@code seeds} and a replay choose another with {@code -Dquorate.seed=N}.
@@ -15,5 +17,22 @@ public final class Seeds {
   /** The seed of this run. */
   public static long ofRun() {
     return Long.getLong(PROPERTY, FIXED);
+  }
+
+  /** For a failure message: the command that runs this test class again with this run's seed. */
+  public static String replay(Class<?> test) {
+    return replay(test.getName());
+  }
+
+  /** For a failure message: the command that runs this test method again with this run's seed. */
+  public static String replay(Class<?> test, String method) {
+    return replay(test.getName() + "#" + method);
+  }
+
+  private static String replay(String selector) {
+    Path module = Path.of("").toAbsolutePath().getFileName(); // Tests run in their module.
+    String suite = System.getProperty("suite");
+    return "replay with: mvn%s -pl %s -am test '-Dtest=%s' -Dsurefire.failIfNoSpecifiedTests=false -D%s=%d"
+        .formatted(suite == null ? "" : " -Dsuite=" + suite, module, selector, PROPERTY, ofRun());
   }
 }
