@@ -59,6 +59,7 @@
     <!-- For those that need it: only what runs twenty times as often as the JVM would wait for. -->
     <test.jvm.hot>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000 -XX:+UseSerialGC</test.jvm.hot>
     <test.jvms>1</test.jvms>
+    <test.reports>${project.build.directory}/surefire-reports</test.reports>
     <!-- Jazzer's instrumentation, wanted only while it searches (bin/fuzz). -->
     <fuzz.hooks>false</fuzz.hooks>
   </properties>
@@ -244,6 +245,7 @@
           <argLine>${test.jvm.args} ${test.jvm.speed} -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
           <forkCount>${test.jvms}</forkCount>
           <groups>none()</groups> <!-- a tag names a suite -->
+          <reportsDirectory>${test.reports}</reportsDirectory>
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>
@@ -313,7 +315,6 @@
             <configuration>
               <groups>${suite}</groups>
               <forkCount>1</forkCount>
-              <reportsDirectory>${project.build.directory}/lab-reports</reportsDirectory>
               <runOrder>alphabetical</runOrder>
             </configuration>
           </plugin>

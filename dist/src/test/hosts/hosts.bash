@@ -148,7 +148,7 @@ runs() { says 'status: running' "$1" qm status 100 2>/dev/null; } # node: whethe
 
 failed=0
 run() { # functions; their names are what it shows
-  local function started name code cases='' count=0 report=$root/dist/target/lab-reports/TEST-$test.xml
+  local function started name code cases='' count=0 report=${QUORATE_TEST_REPORTS:-$root/dist/target/reports}/TEST-$test.xml
   for function in "$@"; do
     started=$SECONDS
     name=${function//_/ }

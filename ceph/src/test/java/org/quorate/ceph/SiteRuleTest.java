@@ -9,11 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.storage.block.Programs;
+import org.quorate.testing.Suite;
 
 /** Ceph's own crushtool(8) reads the rule, and places copies by it. */
+@Tag(Suite.CEPH)
 class SiteRuleTest {
   private static final Pattern PLACED = Pattern.compile("x \\d+ \\[(\\d),(\\d),(\\d),(\\d)]");
 

@@ -103,6 +103,7 @@ class LiveMigrationTest extends TwoNodes {
   }
 
   @Test
+  @Tag(Suite.OTHER_QEMU)
   void aGuestMovesToANodeWhoseQemuIsNewer() throws Exception {
     Path system = TestedQemu.SYSTEMS;
     assumeTrue(version(TestedQemu.BINARY) != version(system), "only one QEMU is tested");

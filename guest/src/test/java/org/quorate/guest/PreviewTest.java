@@ -1,7 +1,6 @@
 package org.quorate.guest;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,10 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.VmId;
+import org.quorate.testing.SharedData;
 
 /** A guest from elsewhere shows how it would be started, and what this node lacks for it. */
 class PreviewTest {
-  private static final Path PUBLISHED = Path.of("../../shared/vm-configs");
   private static final VmId VM = new VmId(100);
 
   @TempDir private Path dir;
@@ -57,8 +56,7 @@ class PreviewTest {
 
   @Test
   void publishedConfigurationsGiveACommandLine() throws Exception {
-    assumeThat(PUBLISHED).isDirectory();
-    try (Stream<Path> files = Files.list(PUBLISHED)) {
+    try (Stream<Path> files = Files.list(SharedData.path("vm-configs"))) {
       for (Path file : files.filter(f -> f.toString().endsWith(".conf")).sorted().toList()) {
         Files.write(node.file(VM), Files.readAllBytes(file));
         List<String> words = node.guests.preview(VM).words();

@@ -1,7 +1,6 @@
 package org.quorate.guest;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -40,6 +39,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.SharedData;
 import org.quorate.testing.Suite;
 
 /**
@@ -49,7 +49,6 @@ import org.quorate.testing.Suite;
  */
 @Tag(Suite.GUESTS)
 class PublishedConfigsTest {
-  private static final Path CONFIGS = Path.of("../../shared/vm-configs");
   private static final HostProbe PROBE = HostProbe.of(TestedQemu.BINARY);
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -62,10 +61,7 @@ class PublishedConfigsTest {
   @TempDir private Path directory;
 
   static Stream<Path> configs() throws IOException {
-    if (!Files.isDirectory(CONFIGS)) {
-      return Stream.of(CONFIGS);
-    }
-    try (Stream<Path> files = Files.list(CONFIGS)) {
+    try (Stream<Path> files = Files.list(SharedData.path("vm-configs"))) {
       return files.filter(file -> file.toString().endsWith(".conf")).sorted().toList().stream();
     }
   }
@@ -73,7 +69,6 @@ class PublishedConfigsTest {
   @ParameterizedTest
   @MethodSource("configs")
   void itsMachineIsBuilt(Path file) throws Exception {
-    assumeTrue(Files.isRegularFile(file), "the published configurations are not beside the tree");
     VmId vmid =
         new VmId(987_000 + Integer.parseInt(file.getFileName().toString().replaceAll("\\D", "")));
     SortedMap<String, String> values =

@@ -1,16 +1,15 @@
 package org.quorate.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.SharedData;
 import picocli.CommandLine;
 
 /**
@@ -124,13 +123,6 @@ class CompareDecisionsTest {
   }
 
   private static String shared(String name) {
-    Path found =
-        Stream.iterate(Path.of("").toAbsolutePath(), path -> path != null, Path::getParent)
-            .map(path -> path.resolve("shared").resolve(name))
-            .filter(Files::exists)
-            .findFirst()
-            .orElse(null);
-    assumeTrue(found != null, "skipped: no shared/" + name + " beside the repository");
-    return String.valueOf(found);
+    return SharedData.path(name).toString();
   }
 }

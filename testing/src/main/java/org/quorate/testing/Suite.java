@@ -20,6 +20,9 @@ public final class Suite {
   /** Guests in real QEMU on one host. */
   public static final String GUESTS = "guests";
 
+  /** Part of the suite {@code guests}: needs the QEMU of the other Debian release too. */
+  public static final String OTHER_QEMU = "other-qemu";
+
   /** Live migration in a lab, under faults. */
   public static final String MIGRATION = "migration";
 

@@ -13,12 +13,15 @@ import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.host.HostCommands;
 import org.quorate.api.host.HostPrograms;
+import org.quorate.testing.Suite;
 
 /** The host's own programs on a file that looks like a disk; needs root. */
+@Tag(Suite.HOSTS)
 class LoopDisksTest {
   private final HostCommands host = new HostPrograms();
   private final LocalDisks disks = new LocalDisks(host);

@@ -2,7 +2,6 @@ package org.quorate.clusterfs.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -28,6 +27,7 @@ import org.quorate.clusterfs.Identity;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.machine.ClusterFs;
 import org.quorate.model.NodeName;
+import org.quorate.testing.SharedData;
 
 /** Real SQLite files: what is a database opens, what is not is refused with why and what to do. */
 class DamagedDatabaseTest {
@@ -168,13 +168,7 @@ class DamagedDatabaseTest {
 
   @Test
   void recordedDatabasesOfPmxcfsOpen() throws Exception {
-    Path recorded =
-        Stream.iterate(Path.of("").toAbsolutePath(), path -> path != null, Path::getParent)
-            .map(path -> path.resolve("shared/vectors/db"))
-            .filter(Files::isDirectory)
-            .findFirst()
-            .orElse(null);
-    assumeThat(recorded).as("recordings in shared/vectors beside the repository").isNotNull();
+    Path recorded = SharedData.path("vectors/db");
     try (Stream<Path> all = Files.list(recorded)) {
       for (Path one : all.filter(path -> path.toString().endsWith(".sqlite")).toList()) {
         Files.deleteIfExists(dir.resolve("config.db-wal"));

@@ -3,7 +3,6 @@ package org.quorate.clusterfs.recordings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,22 +12,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.recordings.Tally.Kind;
+import org.quorate.testing.SharedData;
 
 /** What a real three-node cluster sent and stored, the machine sends and stores too. */
 class RecordingsTest {
   @TempDir Path temp;
 
   private static Path recordings() {
-    Path directory =
-        Stream.iterate(Path.of("").toAbsolutePath(), path -> path != null, Path::getParent)
-            .map(path -> path.resolve("shared/vectors"))
-            .filter(Files::isDirectory)
-            .findFirst()
-            .orElse(null);
-    assumeTrue(
-        directory != null,
-        "skipped: no recordings (a directory shared/vectors beside the repository)");
-    return directory;
+    return SharedData.path("vectors");
   }
 
   /** A copy that a test may damage. */

@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.Suite;
 
 /** Against this machine's kernel: what the thread opens is open in that thread alone. */
 class DeviceThreadTest {
@@ -18,6 +20,7 @@ class DeviceThreadTest {
   @TempDir Path directory;
 
   @Test
+  @Tag(Suite.HOSTS)
   void noOtherThreadHasItsFilesNorItTheirs() throws IOException {
     assumeThat(Files.isWritable(Path.of("/proc/1/oom_score_adj"))).as("root").isTrue();
     Path device = Files.createFile(directory.resolve("device"));

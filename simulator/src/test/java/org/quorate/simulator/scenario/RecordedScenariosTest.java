@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.testing.SharedData;
 
 /**
  * The machines do what the original did in each recorded scenario, event for event and second for
@@ -18,13 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * is skipped.
  */
 class RecordedScenariosTest {
-  private static final Path SHARED = Path.of("../../shared");
-
   @ParameterizedTest
   @ValueSource(strings = {"scenarios", "scenarios-extra"})
   void everyRecordedScenarioAgrees(String folder) throws IOException {
-    Path where = SHARED.resolve(folder);
-    Assumptions.assumeTrue(Files.isDirectory(where), "no recordings in " + where);
+    Path where = SharedData.path(folder);
     List<String> differing = new ArrayList<>();
     List<Path> files;
     try (Stream<Path> all = Files.list(where)) {

@@ -1,0 +1,136 @@
+# The stages of each suite in suites.tsv. Stages run one at a time: the product keeps real deadlines, and a node that
+# another test starves of processor time is rightly fenced.
+# shellcheck shell=bash
+
+prepared() { # sets of packages
+  bin/install-packages build "$@"
+  bin/build-product
+  [[ " $* " != *" lab "* ]] || ./lab fetch # the tests' own hosts have no network to the outside
+}
+prepare() { stage "Debian packages and build" prepared "$@"; }
+prepare_package() {
+  prepare installation "$@"
+  stage "Debian package of Quorate" fresh_package
+}
+fresh_package() {
+  rm -f dist/target/*.deb # an older one must not be tested if this build fails
+  ./package
+}
+tagged() { stage "tests tagged $1" tagged_tests "$1"; }
+
+suite_clusterfs() {
+  prepare lab
+  tagged clusterfs
+}
+
+suite_cluster() {
+  prepare lab
+  tagged cluster
+}
+
+suite_ha() {
+  prepare lab
+  tagged ha
+}
+
+# Guests migrate between Debian 12 and 13, so what depends on QEMU's version is tested with both.
+with_other_qemu() {
+  local qemu sources
+  qemu=$(bin/fetch-qemu)
+  "$qemu" --version | sed -n 1p
+  mapfile -t sources < <(tagged_sources other-qemu)
+  sources+=(guest/src/test/java/org/quorate/guest/{RunningGuest,PublishedConfigs}Test.java)
+  maven_tests -Dsuite='guests | other-qemu' -pl guest -am -Dqemu="$qemu" \
+    -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false
+  require_reports "${sources[@]}"
+}
+suite_guests() {
+  prepare lab
+  stage "tests tagged guests" tagged_tests guests -DexcludedGroups=other-qemu
+  stage "with the QEMU of the other Debian release" with_other_qemu
+}
+
+suite_migration() {
+  prepare lab
+  tagged migration
+}
+
+suite_storage() {
+  prepare lab
+  tagged storage
+}
+
+storages_in_machine() {
+  local sources
+  mapfile -t sources < <(tagged_sources kernel-storage)
+  sources+=(storage/src/test/java/org/quorate/storage/StorageContractTest.java)
+  # shellcheck disable=SC2046
+  bin/test-storages $(classes_of "${sources[@]}" | sed 's/\.java//g' | tr /, '. ')
+}
+suite_kernel_storage() {
+  prepare lab
+  stage "storages and replicas on LVM, ZFS, NFS and CIFS" storages_in_machine
+  stage "SCSI reservations on an iSCSI server" bin/test-reservations
+}
+
+suite_disk_moves() {
+  prepare lab
+  tagged disk-moves
+}
+
+suite_ceph() {
+  prepare lab ceph
+  tagged ceph
+  stage "an OSD on a real disk" bin/test-osd
+}
+
+suite_sites() {
+  prepare lab ceph distance
+  tagged sites
+}
+
+suite_console() {
+  prepare lab
+  stage "the console on a mock server" bin/test-console-pages
+  stage "the console on real nodes" bin/test-console
+}
+
+suite_clients() {
+  prepare_package
+  stage "clients of the REST API" bin/test-clients
+}
+
+suite_package() {
+  prepare_package
+  stage "installation on three hosts" bin/test-installation
+}
+
+suite_hosts() {
+  prepare_package lab disks
+  tagged hosts
+  stage "real watchdogs" bin/test-watchdog
+}
+
+suite_beside() {
+  prepare_package
+  stage "quorate-ha on mock Proxmox VE hosts" bin/test-beside
+}
+
+seeded_tests() {
+  local sources
+  mapfile -t sources < <(grep -rlE --include='*Test.java' 'org\.quorate\.testing\.(Seeds|property)' -- */src/test/java |
+    xargs grep -L '^@Tag(')
+  maven_tests -T 2 -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false
+  require_reports "${sources[@]}"
+}
+suite_seeds() {
+  local seed=${seed:-$((SRANDOM * 1000))} simulator
+  local replay="To replay: ./check --suite seeds --seed $seed"
+  echo "$replay"
+  prepare unit
+  stage "properties and random tests with seed $seed" seeded_tests
+  for simulator in ha clusterfs; do
+    stage "20,000 runs of the $simulator simulator from seed $seed" ./quorate simulate $simulator --seeds 20000 --from "$seed"
+  done
+  echo "$replay"
+}

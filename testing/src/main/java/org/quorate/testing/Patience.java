@@ -1,0 +1,20 @@
+package org.quorate.testing;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Raises Awaitility's default limit of 10 s in every test; JUnit finds this class as a service. A
+ * limit only ends a test that hangs, so it must lie far above what a busy machine needs.
+ */
+public final class Patience implements BeforeAllCallback {
+  /** How long a test waits for a state, unless it needs longer. */
+  public static final Duration LIMIT = Duration.ofSeconds(90);
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    Awaitility.setDefaultTimeout(LIMIT);
+  }
+}

@@ -1,0 +1,95 @@
+package org.quorate.testing.report;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.testing.report.Result.Outcome;
+
+/** Adds up the reports of runs of {@code ./check}, and gives the verdict. */
+public final class Counts {
+  private static final int SLOWEST_SHOWN = 10;
+  private static final int REASON_CHARACTERS_MAX = 300;
+
+  private Counts() {}
+
+  /** The arguments are the report directories, one for each run. */
+  public static void main(String[] arguments) throws IOException {
+    System.exit(passed(Stream.of(arguments).map(Path::of).toList(), System.out) ? 0 : 1);
+  }
+
+  static boolean passed(List<Path> runs, PrintStream out) throws IOException {
+    Map<Path, List<Result>> byRun = new LinkedHashMap<>();
+    for (Path run : runs) {
+      byRun.put(run, results(run));
+    }
+    List<Result> all = byRun.values().stream().flatMap(List::stream).toList();
+    printSlowest(all, out);
+    for (Outcome outcome : List.of(Outcome.SKIPPED, Outcome.FAILED)) {
+      for (Result result : all) {
+        if (result.outcome() == outcome) {
+          String reason = result.reason();
+          out.printf(
+              "%s %s: %s: %s%n",
+              outcome,
+              result.group(),
+              result.name(),
+              reason.substring(0, Math.min(reason.length(), REASON_CHARACTERS_MAX)));
+        }
+      }
+    }
+    for (Path run : runs) {
+      Path seconds = run.resolve("seconds");
+      String time = Files.exists(seconds) ? Files.readString(seconds).strip() : "?";
+      out.printf(
+          "%-15s %5s s  %s%n", run.getFileName(), time, line(byRun.getOrDefault(run, List.of())));
+    }
+    out.println(line(all));
+    return count(all, Outcome.FAILED) == 0 && count(all, Outcome.PASSED) > 0;
+  }
+
+  private static List<Result> results(Path run) throws IOException {
+    List<Result> results = new ArrayList<>();
+    if (Files.isDirectory(run)) {
+      try (Stream<Path> files = Files.walk(run)) {
+        files
+            .filter(file -> file.toString().endsWith(".xml"))
+            .sorted()
+            .forEach(report -> results.addAll(Result.readAll(report)));
+      }
+    }
+    return results.isEmpty() ? List.of(Result.failure(run.toString(), "no test ran")) : results;
+  }
+
+  private static void printSlowest(List<Result> all, PrintStream out) {
+    out.println("slowest:");
+    all.stream()
+        .collect(
+            Collectors.groupingBy(
+                result -> result.group().equals("stage") ? result.name() : result.group(),
+                Collectors.summingDouble(Result::seconds)))
+        .entrySet()
+        .stream()
+        .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+        .limit(SLOWEST_SHOWN)
+        .forEach(group -> out.printf("%6.0f s  %s%n", group.getValue(), group.getKey()));
+  }
+
+  private static String line(List<Result> results) {
+    return "%d passed, %d failed, %d skipped"
+        .formatted(
+            count(results, Outcome.PASSED),
+            count(results, Outcome.FAILED),
+            count(results, Outcome.SKIPPED));
+  }
+
+  private static long count(List<Result> results, Outcome outcome) {
+    return results.stream().filter(result -> result.outcome() == outcome).count();
+  }
+}
