@@ -10,10 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.testing.Suite;
 
-/**
- * A guest lives in a file of CephFS, on the Ceph of docs/three-nodes.md. It takes minutes: './check
- * --long' asks for it by its name, which no ordinary run picks up.
- */
+/** A guest runs from a file on CephFS, in the Ceph cluster of docs/three-nodes.md. */
 @Tag(Suite.CEPH)
 class CephFsOnThreeNodesTest {
   @RegisterExtension

@@ -4,39 +4,42 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.demo.HeartbeatGuest;
-import org.quorate.lab.heartbeat.BootBeats;
 import org.quorate.lab.heartbeat.DiskRecord;
 import org.quorate.lab.network.Cut;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
-import org.quorate.lab.supervisor.Request;
 import org.quorate.lab.supervisor.SupervisorClient;
 import org.quorate.testing.Suite;
 
 /**
- * The lines of docs/three-nodes.md make a Ceph on the lab's nodes, and a guest lives on it. It
- * takes minutes: './check --long' asks for it by its name, which no ordinary run picks up.
+ * The commands of docs/three-nodes.md build a Ceph cluster on the lab's nodes. Each scenario begins
+ * with that cluster healthy and a guest without HA running on it.
  */
 @Tag(Suite.CEPH)
-@TestMethodOrder(OrderAnnotation.class)
 class CephOnThreeNodesTest {
   private static final Duration LIMIT = Duration.ofMinutes(4);
 
-  @RegisterExtension static final TestLab LAB = new TestLab("ceph-state", 3, LIMIT);
+  @RegisterExtension
+  static final TestLab LAB = new TestLab("ceph-state", 3, LIMIT).freshAfterFailure();
 
   private static final LabNode NODE1 = LAB.node("node1");
   private static final LabNode NODE2 = LAB.node("node2");
   private static final LabNode NODE3 = LAB.node("node3");
+  private static final HeartbeatGuest GUEST = LAB.guest();
+  private static final RecordOnCeph RECORD = new RecordOnCeph(LAB);
+  private static final Faults FAULTS = new Faults(LAB);
+  private static final String FENCE_DEVICES = "/etc/pve/ha/fence.cfg";
+
+  /** In the output of {@code ceph pg stat}. */
+  private static final Pattern ALL_CLEAN = Pattern.compile("(\\d+) pgs: \\1 active\\+clean;");
 
   private static String ceph(LabNode node, String... words) {
     String[] argv = new String[words.length + 3];
@@ -47,9 +50,18 @@ class CephOnThreeNodesTest {
     return LAB.run(node, argv);
   }
 
-  @Test
-  @Order(1)
-  void thePagesLinesWorkAsTheyStandThere() throws IOException {
+  @BeforeEach
+  void aGuestRunsOnCeph() throws IOException {
+    if (GUEST.host().isEmpty()) {
+      theGuidesCommandsBuildCeph();
+      GUEST.create(NODE1, "ceph-pool");
+      LAB.run(NODE1, "qm", "start", "100");
+      LAB.waitFor("the guest's record", NODE1, () -> RECORD.later(NODE1, 0));
+      awaitDatagramsOf(record().boot());
+    }
+  }
+
+  private static void theGuidesCommandsBuildCeph() throws IOException {
     TypedLines.type(LAB, "three-nodes.md", 16, printed -> {});
     assertThat(ceph(NODE1, "quorum_status")).contains("\"quorum\":[0,1,2]");
     assertThat(ceph(NODE1, "osd", "stat")).contains("3 up", "3 in");
@@ -60,14 +72,51 @@ class CephOnThreeNodesTest {
     assertThat(LAB.run(NODE3, "pvesm", "list", "ceph-pool")).doesNotContain("vm-200");
   }
 
-  private static BootBeats beats() {
-    return new SupervisorClient(LAB.paths)
-        .heartbeats().beats().stream()
-            .max(Comparator.comparingLong(BootBeats::lastMs))
-            .orElseThrow();
+  private static void awaitDatagramsOf(String boot) {
+    LAB.waitFor(
+        "the guest's heartbeat",
+        NODE1,
+        () ->
+            new SupervisorClient(LAB.paths)
+                .heartbeats().beats().stream().anyMatch(beats -> beats.boot().equals(boot)));
   }
 
-  private static final RecordOnCeph RECORD = new RecordOnCeph(LAB);
+  private static void awaitHealthyCeph() {
+    LAB.waitFor(
+        "all monitors, OSDs and placement groups",
+        NODE1,
+        () ->
+            ceph(NODE1, "quorum_status").contains("\"quorum\":[0,1,2]")
+                && ceph(NODE1, "osd", "stat").contains("3 up")
+                && ALL_CLEAN.matcher(ceph(NODE1, "pg", "stat")).find());
+  }
+
+  private static void placeGuestOn(LabNode node) {
+    LabNode host = GUEST.host().orElseThrow();
+    if (!host.equals(node)) {
+      LAB.run(host, "qm", "migrate", "100", node.name(), "--online");
+    }
+  }
+
+  private static void addToHa(LabNode host) {
+    GUEST.makeHighlyAvailable(host);
+    awaitStartedOn(host);
+  }
+
+  private static void awaitStartedOn(LabNode host) {
+    LAB.waitFor(
+        "the guest under HA on " + host.name(),
+        NODE1,
+        () -> status(NODE1).contains("vm:100 (" + host.name() + ", started)"));
+  }
+
+  /** After a node is back: restores what scenarios begin with. */
+  private static void restore() {
+    LAB.waitFor("the node's return", NODE1, () -> !status(NODE1).contains(" lost ("));
+    LAB.run(NODE1, "ha-manager", "remove", "vm:100");
+    LAB.waitFor("the guest without HA", NODE1, () -> !status(NODE1).contains("vm:100"));
+    awaitHealthyCeph();
+  }
 
   /** The beginning of the guest's disk, read by another node. */
   private static DiskRecord record() throws IOException {
@@ -75,22 +124,19 @@ class CephOnThreeNodesTest {
   }
 
   @Test
-  @Order(2)
   void aGuestMovesAndOutlivesTheLossOfAnOsdAndAMonitor() throws IOException {
-    HeartbeatGuest guest = LAB.guest();
-    guest.create(NODE1, "ceph-pool");
-    LAB.run(NODE1, "qm", "start", "100");
-    LAB.waitFor(
-        "the guest's heartbeat",
-        NODE1,
-        () -> !new SupervisorClient(LAB.paths).heartbeats().beats().isEmpty());
-    String boot = beats().boot();
+    placeGuestOn(NODE1);
+    String boot = record().boot();
     assertThat(LAB.run(NODE1, "qm", "migrate", "100", "node2", "--online"))
         .contains("migration finished successfully");
-    assertThat(guest.host()).contains(NODE2);
-    long before = record().counter();
+    assertThat(GUEST.host()).contains(NODE2);
     LAB.run(NODE3, "pveceph", "stop");
     LAB.waitFor("the lost OSD", NODE1, () -> ceph(NODE1, "osd", "stat").contains("2 up"));
+    LAB.waitFor(
+        "the lost monitor",
+        NODE1,
+        () -> ceph(NODE1, "quorum_status").matches("(?s).*\"quorum\":\\[\\d,\\d].*"));
+    long before = record().counter();
     LAB.waitFor("the guest's next records", NODE2, () -> RECORD.later(NODE1, before));
     assertThat(record().boot()).isEqualTo(boot);
     assertThat(record().violations()).isZero();
@@ -102,45 +148,37 @@ class CephOnThreeNodesTest {
               assertThat(refused.err()).contains("guests would wait for their disks");
             });
     LAB.run(NODE3, "pveceph", "start");
-    LAB.waitFor("the OSD's return", NODE1, () -> ceph(NODE1, "osd", "stat").contains("3 up"));
+    awaitHealthyCeph();
   }
 
   @Test
-  @Order(3)
   void itStartsElsewhereWhenItsNodeIsLost() throws IOException {
-    HeartbeatGuest guest = LAB.guest();
-    guest.makeHighlyAvailable(NODE2);
-    LAB.waitFor(
-        "the guest under HA",
-        NODE1,
-        () -> LAB.run(NODE1, "ha-manager", "status").contains("(node2, started)"));
+    placeGuestOn(NODE2);
+    addToHa(NODE2);
     String boot = record().boot();
-    new SupervisorClient(LAB.paths).power(Request.Operation.OFF, NODE2);
+    FAULTS.powerOff(NODE2);
     LAB.waitFor(
         "the guest elsewhere",
         NODE1,
-        () -> guest.host().filter(node -> !node.equals(NODE2)).isPresent());
+        () -> GUEST.host().filter(node -> !node.equals(NODE2)).isPresent());
     LAB.waitFor("its new boot's record", NODE1, () -> RECORD.anotherBoot(NODE1, boot));
     assertThat(record().violations()).isZero();
-    assertThat(Optional.of(beats().boot())).isNotEqualTo(Optional.of(boot));
+    awaitDatagramsOf(record().boot());
+    FAULTS.rejoin(NODE2);
+    restore();
   }
 
   @Test
-  @Order(4)
   void cephRefusesALostNodeWhosePowerNobodyCuts() throws IOException {
-    HeartbeatGuest guest = LAB.guest();
-    new SupervisorClient(LAB.paths).power(Request.Operation.ON, NODE2);
-    LAB.waitFor("node2's return", NODE1, () -> !status(NODE1).contains(" lost ("));
-    LAB.run(NODE1, "rm", "/etc/pve/ha/fence.cfg");
+    addToHa(GUEST.host().orElseThrow());
+    String fenceDevices = LAB.run(NODE1, "cat", FENCE_DEVICES);
+    LAB.run(NODE1, "rm", FENCE_DEVICES);
     // A lost manager is waited for; the records are read by node1.
     LabNode host = status(NODE1).contains("master node3 ") ? NODE2 : NODE3;
-    if (!guest.host().equals(Optional.of(host))) {
+    if (!GUEST.host().equals(Optional.of(host))) {
       LAB.run(NODE1, "ha-manager", "migrate", "vm:100", host.name());
     }
-    LAB.waitFor(
-        "the guest on " + host.name(),
-        NODE1,
-        () -> status(NODE1).contains("vm:100 (" + host.name() + ", started)"));
+    awaitStartedOn(host);
     String boot = record().boot();
     LAB.cuts.add(List.of(new Cut(host, Network.LINK0, false), new Cut(host, Network.LINK1, false)));
     LAB.waitFor(
@@ -156,13 +194,15 @@ class CephOnThreeNodesTest {
         NODE1,
         () -> !ceph(NODE1, "osd", "blocklist", "ls").contains(":0/0"));
     assertThat(record().violations()).isZero();
+    LAB.shell.command(NODE1, "tee", FENCE_DEVICES).reading(fenceDevices).check();
+    FAULTS.rejoin(host);
+    restore();
   }
 
   @Test
-  @Order(5)
   void whatIsTakenAwayLeavesNothing() {
-    LabNode host = LAB.guest().host().orElseThrow();
-    LAB.run(NODE1, "ha-manager", "remove", "vm:100");
+    LAB.discardAfterScenario();
+    LabNode host = GUEST.host().orElseThrow();
     LAB.run(host, "qm", "stop", "100");
     LAB.run(host, "qm", "destroy", "100");
     LAB.run(NODE1, "pveceph", "pool", "destroy", "vm-pool", "--remove_storages", "1");

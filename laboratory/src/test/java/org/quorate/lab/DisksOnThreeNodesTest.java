@@ -5,24 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.testing.Suite;
 
 /**
- * A guest leaves a node that alone lost its storage, and meanwhile another one's disk goes where an
- * administrator sends it, without a new boot. It takes minutes: './check --long' asks for it by its
- * name, which no ordinary run picks up.
+ * While one node alone has lost a storage, the HA guests on that storage leave the node, and the
+ * disks of other guests move between storages and nodes without a reboot.
  */
 @Tag(Suite.STORAGE)
-@TestMethodOrder(OrderAnnotation.class)
 @SuppressWarnings("SystemOut") // how long the guest stood still is for people
 class DisksOnThreeNodesTest {
   /** The HA manager lets two minutes pass before it acts. */
@@ -31,7 +27,8 @@ class DisksOnThreeNodesTest {
   private static final String BIND =
       "mkdir -p /mnt/shared/filer /srv/filer && mount --bind /mnt/shared/filer /srv/filer";
 
-  @RegisterExtension static final TestLab LAB = new TestLab("disks-state", 3, LIMIT);
+  @RegisterExtension
+  static final TestLab LAB = new TestLab("disks-state", 3, LIMIT).freshAfterFailure();
 
   private static final LabNode NODE1 = LAB.node("node1");
   private static final LabNode NODE2 = LAB.node("node2");
@@ -46,27 +43,41 @@ class DisksOnThreeNodesTest {
         what, NODE1, () -> type(NODE1, "ha-manager status").matches("(?s).*" + pattern + ".*"));
   }
 
-  @BeforeAll
-  static void aStorageIsAwayFromOneNode() throws IOException {
-    LAB.plan.nodes().forEach(node -> type(node, BIND));
-    type(
-        NODE2,
-        "pvesm add dir filer --path /srv/filer --is_mountpoint 1 --shared 1 --content images");
-    type(NODE2, "qm create 200 --memory 16 --virtio0 filer:0.01");
-    type(NODE2, "ha-manager add vm:200 --state started");
-    type(NODE2, "ha-manager set vm:200 --impaired-storage relocate");
-    type(NODE2, "pvesm add dir own --path /var/lib/own --content images");
-    awaitHa("the guest under HA", "vm:200 \\(node2, started\\)");
+  @BeforeEach
+  void allNodesHaveTheStorages() {
+    if (!type(NODE2, "cat /etc/pve/storage.cfg").contains("filer")) {
+      LAB.plan.nodes().forEach(node -> type(node, BIND));
+      type(
+          NODE2,
+          "pvesm add dir filer --path /srv/filer --is_mountpoint 1 --shared 1 --content images");
+      type(NODE2, "pvesm add dir own --path /var/lib/own --content images");
+    }
+  }
+
+  @AfterEach
+  void node2HasTheStorageAgain() {
+    type(NODE2, "mountpoint -q /srv/filer || { " + BIND + "; }");
+    awaitFilerOnNode2("active");
+  }
+
+  private static void node2LosesTheStorage() {
     type(NODE2, "umount -l /srv/filer");
-    GUEST.create(NODE1);
-    type(NODE1, "qm start 100");
-    var unused = GUEST.firstBeat(NODE1);
+    awaitFilerOnNode2("inactive");
+  }
+
+  private static void awaitFilerOnNode2(String status) {
+    LAB.waitFor(
+        "storage 'filer' to be " + status,
+        NODE2,
+        () -> type(NODE2, "pvesm status").matches("(?s).*filer +dir +" + status + " .*"));
   }
 
   @Test
-  @Order(1)
   void aGuestsDiskGoesWhereTheGuidesLinesSendIt() throws IOException {
-    String boot = LAB.record(GUEST).boot();
+    node2LosesTheStorage();
+    GUEST.create(NODE1);
+    type(NODE1, "qm start 100");
+    String boot = GUEST.firstBeat(NODE1);
     type(NODE1, "qm move-disk 100 virtio0 own --delete 1 --format qcow2");
     var refused =
         LAB.shell.command(NODE1, "qm", "migrate", "100", "node2", "--online").within(LIMIT).run();
@@ -90,14 +101,24 @@ class DisksOnThreeNodesTest {
     LAB.awaitBeats(GUEST, NODE2);
     assertThat(LAB.record(GUEST).boot()).as("the same boot").isEqualTo(boot);
     assertThat(LAB.record(GUEST).violations()).isZero();
+    GUEST.remove();
   }
 
   @Test
-  @Order(2)
   void aGuestLeavesTheNodeThatLostItsStorage() {
-    assertThat(type(NODE1, "ha-manager why vm:200")).contains("filer");
+    type(NODE2, "qm create 200 --memory 16 --virtio0 filer:0.01");
+    type(NODE2, "ha-manager add vm:200 --state started");
+    type(NODE2, "ha-manager set vm:200 --impaired-storage relocate");
+    awaitHa("the guest under HA", "vm:200 \\(node2, started\\)");
+    node2LosesTheStorage();
+    LAB.waitFor(
+        "the storage in 'ha-manager why'",
+        NODE1,
+        () -> type(NODE1, "ha-manager why vm:200").contains("filer"));
     awaitHa("the guest where its storage is", "vm:200 \\(node[13], started\\)");
     type(NODE2, BIND);
     assertThat(List.of(type(NODE2, "qm list").split("\\s+"))).doesNotContain("200");
+    LabNode host = LAB.node(type(NODE1, "ls /etc/pve/nodes/*/qemu-server/200.conf").split("/")[4]);
+    type(host, "ha-manager remove vm:200 && qm stop 200 && qm destroy 200");
   }
 }

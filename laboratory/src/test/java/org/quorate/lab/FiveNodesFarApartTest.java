@@ -19,10 +19,7 @@ import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 import org.quorate.testing.Suite;
 
-/**
- * Five nodes on two sites with 10 ms between them, there and back. './check --long' asks for it by
- * its name, which no ordinary run picks up.
- */
+/** Five nodes on two sites with a round-trip time of 10 ms between them. */
 @Tag(Suite.SITES)
 @SuppressWarnings("SystemOut") // how long the token takes belongs into the test's output
 class FiveNodesFarApartTest {

@@ -7,29 +7,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.heartbeat.DiskRecord;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
-import org.quorate.lab.supervisor.Request;
-import org.quorate.lab.supervisor.SupervisorClient;
 import org.quorate.testing.Suite;
 
 /**
- * The lines of docs/two-sites.md make a cluster that outlives the loss of a site. It takes many
- * minutes: './check --long' asks for it by its name, which no ordinary run picks up.
+ * The commands of docs/two-sites.md build a cluster that tolerates the loss of a site. Each
+ * scenario begins with both sites and the witness healthy and an HA guest running on Ceph.
  */
 @Tag(Suite.SITES)
-@TestMethodOrder(OrderAnnotation.class)
 class FiveNodesOnTwoSitesTest {
   private static final Duration LIMIT = Duration.ofMinutes(6);
 
-  @RegisterExtension static final TestLab LAB = new TestLab("two-sites-state", 6, LIMIT);
+  @RegisterExtension
+  static final TestLab LAB = new TestLab("two-sites-state", 6, LIMIT).freshAfterFailure();
 
   private static final LabNode NODE1 = LAB.node("node1");
   private static final LabNode NODE4 = LAB.node("node4");
@@ -37,14 +33,10 @@ class FiveNodesOnTwoSitesTest {
   private static final List<LabNode> EAST = LAB.plan.nodes().subList(0, 3);
   private static final List<LabNode> WEST = LAB.plan.nodes().subList(3, 5);
   private static final RecordOnCeph RECORD = new RecordOnCeph(LAB);
+  private static final Faults FAULTS = new Faults(LAB);
 
   /** In what {@code ha-manager forecast} prints. */
   private static final Pattern FORECAST = Pattern.compile("vm:100 .*? on (node[1-9]):");
-
-  private static void power(Request.Operation what, List<LabNode> nodes) {
-    SupervisorClient supervisor = new SupervisorClient(LAB.paths);
-    nodes.forEach(node -> supervisor.power(what, node));
-  }
 
   private static boolean says(LabNode node, String expected, String... argv) {
     return LAB.shell.command(node, argv).within(LIMIT).run().out().contains(expected);
@@ -70,6 +62,8 @@ class FiveNodesOnTwoSitesTest {
 
   private static void everybodyIsBack() {
     LAB.waitFor(
+        "the witness's votes", NODE1, () -> says(NODE1, "Total votes:      9", "pvecm", "status"));
+    LAB.waitFor(
         "all monitors and disks of Ceph",
         NODE1,
         () ->
@@ -90,9 +84,30 @@ class FiveNodesOnTwoSitesTest {
     LAB.waitFor("all nodes", NODE1, () -> !says(NODE1, " lost (", "ha-manager", "status"));
   }
 
-  @Test
-  @Order(1)
-  void thePagesLinesWorkAsTheyStandThere() throws IOException {
+  /** Migrates the guest to the site unless it runs there. */
+  private static void placeGuestAt(List<LabNode> site) {
+    if (!site.contains(LAB.guest().host().orElseThrow())) {
+      String name = site.getFirst().name();
+      LAB.run(NODE1, "ha-manager", "migrate", "vm:100", name);
+      LAB.waitFor(
+          "the guest on " + name,
+          NODE1,
+          () -> says(NODE1, "vm:100 (" + name + ", started)", "ha-manager", "status"));
+    }
+  }
+
+  @BeforeEach
+  void aGuestRunsOnTwoSites() throws IOException {
+    if (LAB.guest().host().isEmpty()) {
+      theGuidesCommandsBuildTheCluster();
+      LAB.guest().create(NODE4, "ceph-pool");
+      LAB.guest().makeHighlyAvailable(NODE4);
+      LAB.waitFor("the guest's record", NODE1, () -> RECORD.later(NODE1, 0));
+      everybodyIsBack();
+    }
+  }
+
+  private static void theGuidesCommandsBuildTheCluster() throws IOException {
     LabWitness witness = new LabWitness(LAB, NODE1, WITNESS);
     LAB.progress.step("node6 leaves and is the witness", () -> witness.make(""));
     TypedLines.type(LAB, "two-sites.md", 28, witness::paste);
@@ -102,27 +117,23 @@ class FiveNodesOnTwoSitesTest {
   }
 
   @Test
-  @Order(2)
   void nobodyMissesTheWitness() throws IOException {
-    LAB.guest().create(NODE4, "ceph-pool");
-    LAB.guest().makeHighlyAvailable(NODE4);
-    LAB.waitFor("the guest's record", NODE1, () -> RECORD.later(NODE1, 0));
+    placeGuestAt(WEST);
     DiskRecord before = RECORD.read(NODE1);
     Sites.part(EAST, List.of(WITNESS));
-    LAB.waitFor("its next records", NODE4, () -> RECORD.later(NODE4, before.counter() + 100));
+    DiskRecord parted = RECORD.read(NODE4);
+    LAB.waitFor("its next records", NODE4, () -> RECORD.later(NODE4, parted.counter() + 100));
     Sites.join();
-    power(Request.Operation.OFF, List.of(WITNESS));
+    FAULTS.powerOff(WITNESS);
     DiskRecord then = RECORD.read(NODE4);
     LAB.waitFor("its next records", NODE4, () -> RECORD.later(NODE4, then.counter() + 100));
     assertThat(RECORD.read(NODE4).boot()).isEqualTo(before.boot());
     assertThat(LAB.run(NODE1, "pvecm", "status")).contains("Quorate:          Yes");
-    power(Request.Operation.ON, List.of(WITNESS));
-    LAB.waitFor(
-        "the witness's votes", NODE1, () -> says(NODE1, "Total votes:      9", "pvecm", "status"));
+    FAULTS.powerOn(WITNESS);
+    everybodyIsBack();
   }
 
   @Test
-  @Order(3)
   void anotherMachineTakesThePlaceOfTheWitness() {
     LAB.run(
         WITNESS,
@@ -143,9 +154,8 @@ class FiveNodesOnTwoSitesTest {
   }
 
   @Test
-  @Order(4)
   void theLargerSiteGoesOnWithoutTheLinkBetweenThem() throws IOException {
-    everybodyIsBack();
+    placeGuestAt(WEST);
     String place = forecast(NODE1, "west");
     String boot = RECORD.read(NODE1).boot();
     Sites.part(EAST, WEST);
@@ -156,25 +166,28 @@ class FiveNodesOnTwoSitesTest {
   }
 
   @Test
-  @Order(5)
   void theSmallerSiteGoesOnWithoutTheLargerOne() throws IOException {
+    placeGuestAt(EAST);
     String place = forecast(NODE4, "east");
     String boot = RECORD.read(NODE4).boot();
     Sites.part(EAST, List.of(NODE4, LAB.node("node5"), WITNESS));
-    power(Request.Operation.OFF, EAST);
+    EAST.forEach(FAULTS::powerOff);
     runsAgain(NODE4, place, boot);
     Sites.join();
-    power(Request.Operation.ON, EAST);
+    EAST.forEach(FAULTS::powerOn);
     everybodyIsBack();
   }
 
   @Test
-  @Order(6)
   void theLargerSiteGoesOnWithoutTheSmallerOne() throws IOException {
+    placeGuestAt(WEST);
     String place = forecast(NODE1, "west");
     String boot = RECORD.read(NODE1).boot();
     Sites.part(WEST, List.of(NODE1, LAB.node("node2"), LAB.node("node3"), WITNESS));
-    power(Request.Operation.OFF, WEST);
+    WEST.forEach(FAULTS::powerOff);
     runsAgain(NODE1, place, boot);
+    Sites.join();
+    WEST.forEach(FAULTS::powerOn);
+    everybodyIsBack();
   }
 }

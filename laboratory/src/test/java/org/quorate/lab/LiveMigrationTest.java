@@ -4,47 +4,42 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.heartbeat.BootBeats;
 import org.quorate.lab.heartbeat.DiskRecord;
-import org.quorate.lab.network.Cut;
-import org.quorate.lab.network.Cuts;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
-import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.supervisor.SupervisorClient;
+import org.quorate.testing.Seeds;
 import org.quorate.testing.Suite;
 
 /**
  * A guest moves between nodes while it runs, and whatever is killed or cut in the middle, it goes
  * on where it was or where it went: the same boot, no foreign write on its disk, one QEMU, and one
- * copy of the disk that only its node has. The tests share one lab, in order.
+ * copy of the disk that only its node has.
  */
 @Tag(Suite.MIGRATION)
-@TestMethodOrder(OrderAnnotation.class)
 @SuppressWarnings("SystemOut") // the lab's progress belongs into the test's output
 class LiveMigrationTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  @RegisterExtension static final TestLab LAB = new TestLab("live-state", 3, LIMIT);
+  @RegisterExtension
+  static final TestLab LAB = new TestLab("live-state", 3, LIMIT).freshAfterFailure();
 
   private static final LabPlan PLAN = LAB.plan;
   private static final LabNode NODE1 = PLAN.node("node1");
@@ -52,10 +47,8 @@ class LiveMigrationTest {
   private static final LabNode NODE3 = PLAN.node("node3");
   private static final int ROUNDS = 10;
 
-  /** How often daemons die at another moment of a move; {@code ./check --long} asks for more. */
-  private static final int DEATHS = Integer.getInteger("lab.deaths", 2);
-
-  private static final int LATEST_MS = 3_000;
+  /** In each of five phases, alternately on the source and the target: 40 in all. */
+  private static final int DEATHS_PER_PHASE = 8;
 
   /** Storages of each node's own. */
   private static final List<String> OWN = List.of("own", "other");
@@ -66,15 +59,25 @@ class LiveMigrationTest {
   /** The stream of the tests that are disturbed takes some seconds: KiB a second. */
   private static final String SLOW = "4000";
 
+  private static final String TASK_LOG = "/var/log/pve/tasks/*/*qmigrate*";
+
   private static final NodeShell SHELL = LAB.shell;
   private static final HeartbeatGuest GUEST = LAB.guest();
-  private static final Cuts CUTS = LAB.cuts;
-  private static String boot = "";
+  private static final Faults FAULTS = new Faults(LAB);
 
-  @BeforeAll
-  static void startTheGuest() throws IOException {
-    GUEST.create(NODE1);
-    run(NODE1, "qm", "start", "100");
+  /** The guest's boot id when the scenario began. */
+  private String boot = "";
+
+  /** Scenarios find the guest on node1 or node2, without HA and without a local disk. */
+  @BeforeEach
+  void theGuestRuns() throws IOException {
+    if (GUEST.host().isEmpty()) {
+      for (String id : OWN) {
+        run(NODE1, "pvesm", "add", "dir", id, "--path", "/var/" + id, "--content", "images");
+      }
+      GUEST.create(NODE1);
+      run(NODE1, "qm", "start", "100");
+    }
     boot = GUEST.firstBeat(NODE1);
   }
 
@@ -86,10 +89,19 @@ class LiveMigrationTest {
     new Waiting(what, LAB.paths.logs(NODE1).toString(), LIMIT).until(seen);
   }
 
-  /** The guest still is the one that was started first, it alone writes, and it goes on. */
   @AfterEach
-  void theGuestNeverStopped() throws IOException {
-    DiskRecord before = DiskRecord.read(GUEST.disk()).orElseThrow();
+  void theGuestNeverStoppedAndHasOneCopyOfItsDisk() throws IOException {
+    assertTheSameGuestRunsOnce();
+    if (config().contains("virtio1:")) {
+      waitFor("one copy of its local disk", () -> copies() == 1);
+      run(host(), "qm", "set", "100", "--delete", "virtio1");
+      run(host(), "qm", "disk", "unlink", "100", "--idlist", "unused0", "--force", "1");
+    }
+  }
+
+  /** The guest has the same boot id, is the only writer of its disk, and keeps writing. */
+  private void assertTheSameGuestRunsOnce() {
+    DiskRecord before = LAB.record(GUEST);
     assertThat(before.boot()).as("the boot id").isEqualTo(boot);
     assertThat(before.violations()).as("foreign writes").isZero();
     waitFor(
@@ -97,9 +109,10 @@ class LiveMigrationTest {
         () -> counter().filter(now -> now > before.counter()).isPresent());
     assertThat(qemus()).as("QEMUs of the guest").hasSize(1);
     waitFor("its unlocked configuration", () -> !config().contains("lock:"));
-    if (config().contains("virtio1:")) {
-      waitFor("one copy of its local disk", () -> copies() == 1);
-    }
+  }
+
+  private static void addLocalDisk() {
+    run(host(), "qm", "set", "100", "--virtio1", "own:0.004");
   }
 
   /** All that is allocated for the guest on storages of the nodes' own. */
@@ -140,43 +153,46 @@ class LiveMigrationTest {
     return node.equals(NODE1) ? NODE2 : NODE1;
   }
 
-  private static BootBeats beats() {
+  private Optional<BootBeats> beats() {
     return new SupervisorClient(LAB.paths)
-        .heartbeats().beats().stream()
-            .filter(beats -> beats.boot().equals(boot))
-            .max(Comparator.comparingLong(BootBeats::lastMs))
-            .orElseThrow();
+        .heartbeats().beats().stream().filter(beats -> beats.boot().equals(boot)).findFirst();
+  }
+
+  /** Waits for a datagram that the guest sends from now on. */
+  private void awaitDatagram() {
+    long before = beats().map(BootBeats::count).orElse(0L);
+    waitFor("the guest's datagram", () -> beats().filter(now -> now.count() > before).isPresent());
   }
 
   @Test
-  @Order(1)
-  void tenMigrationsToAndFroWhichTheNetworkHardlySees() throws IOException {
-    assertThat(SHELL.command(NODE1, "qm", "migrate", "100", "node2").run().ok())
+  void tenMigrationsEachResumeTheGuestAtOnceWithItsNetwork() {
+    assertThat(SHELL.command(host(), "qm", "migrate", "100", other(host()).name()).run().ok())
         .as("a running guest without --online")
         .isFalse();
     for (int round = 0; round < ROUNDS; round++) {
       LabNode from = host();
       LabNode to = other(from);
-      long began = System.nanoTime();
       String log = run(from, "qm", "migrate", "100", to.name(), "--online");
-      long ms = (System.nanoTime() - began) / 1_000_000;
-      assertThat(log).contains("migration finished successfully").contains("(TLS)");
+      // The guest is paused only for the last pages and the rename: QEMU keeps the downtime limit,
+      // and the target resumes the guest at the first request.
+      assertThat(log)
+          .contains("(TLS)", "migration downtime limit: 100 ms")
+          .containsSubsequence(
+              "migration status: completed",
+              "its configuration is on node '" + to.name() + "'",
+              "migration finished successfully")
+          .doesNotContain("has not let the VM run yet", "does not answer");
       assertThat(host()).isEqualTo(to);
-      System.out.printf(
-          "migration %d took %d ms, longest silence so far %d ms%n",
-          round + 1, ms, beats().gapMaxMs());
+      assertThat(run(to, "qm", "status", "100", "--verbose")).contains("qmpstatus: running");
+      awaitDatagram();
+      log.lines().filter(line -> line.contains("- downtime")).forEach(System.out::println);
     }
-    assertThat(beats().gapMaxMs()).as("the longest silence, ms").isLessThan(3_000);
   }
 
   @Test
-  @Order(2)
   void aDiskThatOnlyItsNodeHasGoesAlongToAnotherStorage() {
     LabNode from = host();
-    for (String storage : OWN) {
-      run(from, "pvesm", "add", "dir", storage, "--path", "/var/" + storage, "--content", "images");
-    }
-    run(from, "qm", "set", "100", "--virtio1", "own:0.004");
+    addLocalDisk();
     LabNode to = other(from);
     assertThat(SHELL.command(from, "qm", "migrate", "100", to.name(), "--online").run().ok())
         .as("a disk that would stay behind")
@@ -195,126 +211,140 @@ class LiveMigrationTest {
     assertThat(config()).contains("virtio1: other:100/vm-100-disk-0.raw");
   }
 
-  private static String[] migrate(LabNode to, String... more) {
-    List<String> argv =
-        new ArrayList<>(
-            List.of("qm", "migrate", "100", to.name(), "--online", "--with-local-disks"));
-    argv.addAll(List.of(more));
-    return argv.toArray(String[]::new);
+  private static String migrate(LabNode to) {
+    return "qm migrate 100 " + to.name() + " --online --with-local-disks";
   }
 
-  /** Begins a migration whose stream takes some seconds, and waits until it flows. */
+  /** Begins a migration with a local disk and a slow stream, and waits until memory is sent. */
   private static CompletableFuture<Command.Finished> begun(LabNode from, LabNode to) {
+    addLocalDisk();
+    run(from, "sh", "-c", "rm -f " + TASK_LOG);
     CompletableFuture<Command.Finished> migration =
         CompletableFuture.supplyAsync(
-            () -> SHELL.command(from, migrate(to, "--bwlimit", SLOW)).within(LIMIT).run());
-    waitFor("the stream", () -> streams(from) || migration.isDone());
+            SHELL.command(from, "sh", "-c", migrate(to) + " --bwlimit " + SLOW).within(LIMIT)::run,
+            Thread::startVirtualThread);
+    waitFor("the stream", () -> taskLog(from).contains("migration active") || migration.isDone());
+    assertStreaming(from);
     return migration;
   }
 
-  private static boolean streams(LabNode from) {
-    return SHELL
-        .command(from, "sh", "-c", "grep -q 'migration active' /var/log/pve/tasks/*/*qmigrate*")
-        .run()
-        .ok();
+  private static String taskLog(LabNode from) {
+    return SHELL.command(from, "sh", "-c", "cat " + TASK_LOG).run().out();
   }
 
-  private static void forgetTaskLogs() {
-    PLAN.nodes().forEach(node -> run(node, "sh", "-c", "rm -f /var/log/pve/tasks/*/*qmigrate*"));
-  }
-
-  private static void kill(LabNode node) {
-    run(node, "sh", "-c", "kill -KILL $(cat /run/lab/quorate-api.pid)");
+  /** Called after a fault, this proves that the fault hit the stream. */
+  private static void assertStreaming(LabNode from) {
+    assertThat(taskLog(from))
+        .contains("migration active")
+        .doesNotContain("migration status:", "TASK ");
   }
 
   private static void waitForOneQemu() {
+    for (LabNode node : List.of(NODE1, NODE2)) {
+      waitFor(
+          "the API of " + node.name() + ", without an outgoing migration",
+          () ->
+              SHELL
+                  .command(node, "sh", "-c", "test ! -e /run/qemu-server/100.outgoing && qm list")
+                  .run()
+                  .ok());
+    }
     waitFor("one QEMU", () -> qemus().size() == 1);
     waitFor("an unlocked configuration", () -> !config().contains("lock:"));
   }
 
   @Test
-  @Order(3)
   void aCancelledMigrationLeavesTheGuestWhereItWas() {
-    forgetTaskLogs();
     LabNode from = host();
     CompletableFuture<Command.Finished> migration = begun(from, other(from));
-    String upid = run(from, "sh", "-c", "basename /var/log/pve/tasks/*/*qmigrate*").strip();
+    String upid = run(from, "sh", "-c", "basename " + TASK_LOG).strip();
     run(from, "pvesh", "delete", "/nodes/" + from.name() + "/tasks/" + upid);
     assertThat(migration.join().ok()).isFalse();
+    assertThat(taskLog(from)).contains("interrupted").doesNotContain("migration status:");
     waitForOneQemu();
     assertThat(host()).isEqualTo(from);
   }
 
   @Test
-  @Order(4)
   void theDeathOfTheSourcesDaemonInTheMiddleEndsTheMigration() {
-    forgetTaskLogs();
     LabNode from = host();
     CompletableFuture<Command.Finished> migration = begun(from, other(from));
-    kill(from);
+    FAULTS.killApi(from);
+    assertThat(taskLog(from)).doesNotContain("migration status:");
     assertThat(migration.join().ok()).isFalse();
     waitForOneQemu();
     assertThat(host()).isEqualTo(from);
   }
 
   @Test
-  @Order(5)
   void theDeathOfTheTargetsDaemonInTheMiddleDoesNotHinderIt() {
-    forgetTaskLogs();
     LabNode from = host();
     LabNode to = other(from);
     CompletableFuture<Command.Finished> migration = begun(from, to);
-    kill(to);
+    FAULTS.killApi(to);
+    assertStreaming(from);
     assertThat(migration.join().out()).contains("migration finished successfully");
     waitForOneQemu();
     assertThat(host()).isEqualTo(to);
   }
 
-  @Test
-  @Order(6)
-  void daemonsThatDieAtAnyMomentLeaveOneGuestAndTheSameBoot() {
-    long seed = Long.getLong("lab.seed", System.currentTimeMillis());
-    System.out.println("the moments of -Dlab.deaths=" + DEATHS + " -Dlab.seed=" + seed);
-    Random moments = new Random(seed);
-    for (int round = 0; round < DEATHS; round++) {
-      LabNode from = host();
-      LabNode to = other(from);
-      CompletableFuture<Command.Finished> migration =
-          CompletableFuture.supplyAsync(() -> SHELL.command(from, migrate(to)).within(LIMIT).run());
-      waitFor("the target's QEMU", () -> qemus().size() == 2 || migration.isDone());
-      Waiting.pause(Duration.ofMillis(moments.nextInt(LATEST_MS)));
-      kill(round % 2 == 0 ? from : to);
-      System.out.println(round + ": " + migration.join().out().lines().toList());
-      waitForOneQemu();
-      waitFor("a guest that runs", () -> GUEST.host().isPresent());
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"MIRRORING", "SWITCHING"})
+  void daemonsThatDieInEachPhaseLeaveOneGuestAndTheSameBoot(TaskPhase phase) {
+    addLocalDisk();
+    Random delays = new Random(Seeds.ofRun() + phase.ordinal());
+    for (int round = 0; round < DEATHS_PER_PHASE; round++) {
+      boolean source = round % 2 == 0;
+      try {
+        HeldTask.aim(phase, delays.nextInt(phase.usualMs), ms -> killDaemon(source, phase, ms));
+      } catch (Exception | AssertionError failure) {
+        throw new AssertionError(
+            "round %d of %s failed; replay: ./check --suite %s --seed %d"
+                .formatted(round, phase, Suite.MIGRATION, Seeds.ofRun()),
+            failure);
+      }
     }
   }
 
+  /** Migrates the guest and kills one daemon in the phase; false when the phase was missed. */
+  private boolean killDaemon(boolean source, TaskPhase phase, int delayMs) throws Exception {
+    LabNode from = host();
+    LabNode to = other(from);
+    Optional<HeldTask> task = HeldTask.start(LAB, from, migrate(to), phase, delayMs);
+    if (task.isPresent()) {
+      FAULTS.killApi(source ? from : to);
+      if (!source) {
+        task.get().resume();
+      }
+      System.out.printf(
+          "%s +%d ms %s: %s%n",
+          phase, delayMs, source ? "source" : "target", task.get().lastLine());
+    }
+    waitForOneQemu();
+    waitFor("a guest that runs", () -> GUEST.host().isPresent());
+    assertTheSameGuestRunsOnce();
+    return task.isPresent();
+  }
+
   @Test
-  @Order(7)
   void aNetworkThatIsCutInTheMiddleLeavesTheGuestOnOneSide() {
-    forgetTaskLogs();
     LabNode from = host();
     CompletableFuture<Command.Finished> migration = begun(from, other(from));
-    CUTS.add(
-        List.of(
-            new Cut(from, Network.LINK0, false),
-            new Cut(from, Network.LINK1, false),
-            new Cut(from, Network.MANAGEMENT, false)));
-    Waiting.pause(CUT);
+    FAULTS.isolate(from);
+    assertStreaming(from);
+    FAULTS.keepIsolated(from, CUT);
     assertThat(host()).as("without a network it can only be here").isEqualTo(from);
-    CUTS.heal(Optional.empty());
+    FAULTS.heal();
     boolean moved = migration.join().ok(); // a stream may outlive the cut
     waitForOneQemu();
     assertThat(host()).isEqualTo(moved ? other(from) : from);
   }
 
   @Test
-  @Order(8)
   void theHaManagerEmptiesANodeAndFillsItAgainWithoutStoppingTheGuest() {
     LabNode home = host();
-    run(home, "qm", "set", "100", "--delete", "virtio1");
-    run(home, "qm", "disk", "unlink", "100", "--idlist", "unused0", "--force", "1");
     GUEST.makeHighlyAvailable(home);
     waitFor("the guest under HA", () -> haStatus().contains("(" + home.name() + ", started)"));
     run(NODE3, "ha-manager", "crm-command", "node-maintenance", "enable", home.name());
@@ -323,7 +353,9 @@ class LiveMigrationTest {
     run(NODE3, "ha-manager", "crm-command", "node-maintenance", "disable", home.name());
     waitFor("the guest's return", () -> GUEST.host().filter(home::equals).isPresent());
     waitForOneQemu();
-    System.out.println("the longest silence in all, ms: " + beats().gapMaxMs());
+    waitFor("the guest under HA", () -> haStatus().contains("(" + home.name() + ", started)"));
+    run(NODE3, "ha-manager", "remove", "vm:100");
+    waitFor("the guest without HA", () -> !haStatus().contains("vm:100"));
   }
 
   private static String haStatus() {

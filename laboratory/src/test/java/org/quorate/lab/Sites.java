@@ -1,20 +1,32 @@
 package org.quorate.lab;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.process.Waiting;
 
 /** The links between places of a lab, on all networks at once. */
 final class Sites {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Pattern DROPPED = Pattern.compile("counter packets [1-9]");
+
   private Sites() {}
 
-  /** From now on neither hears the other, nor reaches the controllers of its power. */
+  /**
+   * From now on neither hears the other, nor reaches its BMCs. Returns when the switch has dropped
+   * a frame between them.
+   */
   static void part(List<LabNode> here, List<LabNode> there) {
     apply(rules(here, there) + rules(there, here));
+    new Waiting("a dropped frame between the sites", "the switch's nftables", LIMIT)
+        .until(() -> DROPPED.matcher(nft("list", "table", "bridge", "sites").check()).find());
   }
 
   /** Everybody hears everybody. */
@@ -24,7 +36,7 @@ final class Sites {
 
   private static String rules(List<LabNode> from, List<LabNode> to) {
     return """
-        iifname { %s } oifname { %s } drop
+        iifname { %s } oifname { %s } counter drop
         iifname { %s } ip daddr { %s } drop
     """
         .formatted(
@@ -54,10 +66,11 @@ final class Sites {
         }
         """
             .formatted(rules);
-    var unused =
-        Command.of("nft", "-f", "-")
-            .by(Namespaces.enter(LabPlan.SWITCH_NAMESPACE), " in the switch")
-            .reading(script)
-            .check();
+    var unused = nft("-f", "-").reading(script).check();
+  }
+
+  private static Command nft(String... arguments) {
+    return Command.of(Stream.concat(Stream.of("nft"), Stream.of(arguments)).toList())
+        .by(Namespaces.enter(LabPlan.SWITCH_NAMESPACE), " in the switch");
   }
 }

@@ -8,14 +8,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.plan.LabNode;
-import org.quorate.lab.supervisor.Request;
-import org.quorate.lab.supervisor.SupervisorClient;
 import org.quorate.testing.Suite;
 
-/**
- * The lines of docs/two-nodes.md make a cluster that outlives the loss of a host. It takes minutes:
- * './check --long' asks for it by its name, which no ordinary run picks up.
- */
+/** The commands of docs/two-nodes.md build a cluster that tolerates the loss of a host. */
 @Tag(Suite.SITES)
 class TwoNodesAndAWitnessTest {
   private static final Duration LIMIT = Duration.ofMinutes(4);
@@ -50,7 +45,7 @@ class TwoNodesAndAWitnessTest {
         "the guest under HA",
         NODE1,
         () -> LAB.run(NODE1, "ha-manager", "status").contains("vm:200 (node2, started)"));
-    new SupervisorClient(LAB.paths).power(Request.Operation.OFF, NODE2);
+    new Faults(LAB).powerOff(NODE2);
     LAB.waitFor(
         "the guest on the other host",
         NODE1,
