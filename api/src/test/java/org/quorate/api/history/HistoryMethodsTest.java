@@ -12,7 +12,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +26,7 @@ import org.quorate.api.MethodTable;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.Lines;
 import org.quorate.model.NodeName;
+import org.quorate.testing.Patience;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A file's changes and how it is taken back, over a daemon that knows three changes of a file. */
@@ -46,7 +46,7 @@ class HistoryMethodsTest {
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(socket));
     Thread.ofVirtual().start(this::serve);
-    client = new ClusterFsClient(socket, Duration.ofSeconds(5));
+    client = new ClusterFsClient(socket, Patience.LIMIT);
     history = new FileHistory(client);
     restoring = new Restoring(client, dir);
   }
@@ -61,8 +61,11 @@ class HistoryMethodsTest {
       try (SocketChannel peer = server.accept();
           var in = Channels.newReader(peer, StandardCharsets.UTF_8);
           var lines = new java.io.BufferedReader(in)) {
-        ObjectNode request = Lines.parse(lines.readLine().getBytes(StandardCharsets.UTF_8));
-        peer.write(java.nio.ByteBuffer.wrap(Lines.bytes(answer(request))));
+        // As the real daemon, it keeps the connection: the client sends its next request on it.
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+          ObjectNode request = Lines.parse(line.getBytes(StandardCharsets.UTF_8));
+          peer.write(java.nio.ByteBuffer.wrap(Lines.bytes(answer(request))));
+        }
       } catch (IOException closed) {
         continue;
       }

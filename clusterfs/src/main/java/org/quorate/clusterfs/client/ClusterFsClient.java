@@ -33,7 +33,11 @@ public final class ClusterFsClient implements ClusterDaemon {
   private final Path socket;
   private final Duration limit;
 
-  /** The last question's connection, for the next one: a new one costs more than most answers. */
+  /**
+   * The last request's connection, kept for the next one: a new one costs more than most answers.
+   * The daemon closes an idle connection only when it ends, so a request on a kept connection fails
+   * no more often than one on a new connection, and none is sent twice.
+   */
   private final AtomicReference<@Nullable Connection> idle = new AtomicReference<>();
 
   public ClusterFsClient() {

@@ -16,6 +16,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** One connection to the daemon: lines out, lines in, every wait with an end. */
 final class Connection implements AutoCloseable {
   private static final int CHUNK = 64 << 10;
+  private static final String CLOSED =
+      "quorate-clusterfs closed the connection: was it stopped or restarted? systemctl status quorate-clusterfs";
 
   private final SocketChannel channel;
   private final Selector selector;
@@ -64,7 +66,7 @@ final class Connection implements AutoCloseable {
     ByteBuffer out = ByteBuffer.wrap(bytes);
     long deadline = System.nanoTime() + limit.toNanos();
     while (out.hasRemaining()) {
-      if (channel.write(out) == 0) {
+      if (write(out) == 0) {
         await(SelectionKey.OP_WRITE, deadline);
       }
     }
@@ -90,14 +92,32 @@ final class Connection implements AutoCloseable {
         }
       }
       in.clear();
-      int n = channel.read(in);
-      in.flip();
+      int n = read();
       if (n < 0) {
-        throw new IOException("quorate-clusterfs closed the connection");
+        throw new IOException(CLOSED);
       }
       if (n == 0) {
         await(SelectionKey.OP_READ, deadline);
       }
+    }
+  }
+
+  private int write(ByteBuffer out) throws IOException {
+    try {
+      return channel.write(out);
+    } catch (IOException brokenPipe) {
+      throw new IOException(CLOSED, brokenPipe);
+    }
+  }
+
+  /** A daemon that ends with a request unread resets the connection instead of closing it. */
+  private int read() throws IOException {
+    try {
+      return channel.read(in);
+    } catch (IOException reset) {
+      throw new IOException(CLOSED, reset);
+    } finally {
+      in.flip();
     }
   }
 

@@ -6,12 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -114,6 +120,21 @@ class ClusterFsClientTest {
         assertThat(client.info()).isEqualTo(client.info());
         assertThat(daemon.connections()).isEqualTo(1);
       }
+    }
+  }
+
+  @Test
+  void aDaemonThatEndsWithARequestUnreadIsNamedInTheError() throws Exception {
+    try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(dir.resolve("s")));
+      var request = new FutureTask<>(() -> client().info());
+      Thread.ofPlatform().start(request);
+      try (SocketChannel peer = server.accept()) {
+        assertThat(peer.read(ByteBuffer.allocate(1))).isOne();
+      }
+      assertThatThrownBy(request::get)
+          .hasMessageContaining("quorate-clusterfs closed the connection")
+          .hasRootCauseMessage("Connection reset");
     }
   }
 

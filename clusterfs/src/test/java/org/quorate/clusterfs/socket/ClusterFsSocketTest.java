@@ -17,7 +17,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +51,7 @@ import org.quorate.clusterfs.daemon.ScriptedMachine;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.testing.Patience;
 
 /** The client and the socket talk to each other. */
 class ClusterFsSocketTest {
@@ -152,7 +152,7 @@ class ClusterFsSocketTest {
   }
 
   private ClusterFsClient client() {
-    return new ClusterFsClient(path, Duration.ofSeconds(5));
+    return new ClusterFsClient(path, Patience.LIMIT);
   }
 
   @Test
@@ -167,6 +167,29 @@ class ClusterFsSocketTest {
     assertThat(client().lockBreak("priv/lock/x", "ab".repeat(32))).isTrue();
     assertThat(client().lockBreak("priv/lock/y", "ab".repeat(32))).isFalse();
     assertThat(asked).containsExactly("k=100", "6 root@pam pvedaemon hello \"you\"");
+  }
+
+  /** The client relies on this: a daemon that closed after an answer would race with its reuse. */
+  @Test
+  void aConnectionStaysOpenAfterAnswersAndRefusals() throws IOException {
+    try (SocketChannel peer = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
+      LineReader answers = new LineReader(peer);
+      for (String op : List.of("info", "no-such-op", "history", "history-get", "stats", "info")) {
+        peer.write(ByteBuffer.wrap(Lines.bytes(Lines.object().put("op", op))));
+        assertThat(answers.next()).as(op).isPresent();
+      }
+    }
+  }
+
+  @Test
+  void oneClientIsAnsweredBackToBackAndByTheNextDaemon() throws IOException {
+    ClusterFsClient client = client();
+    for (int request = 0; request < 2000; request++) {
+      assertThat(client.history("storage.cfg", 1)).containsExactly(CHANGE);
+    }
+    socket.close();
+    listen();
+    assertThat(client.history("storage.cfg", 1)).containsExactly(CHANGE);
   }
 
   @Test
