@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 public final class SharedData {
   /** {@code bin/count-tests} recognizes the accepted skips by this text. */
-  private static final String ABSENT = "../shared is absent";
+  public static final String ABSENT = "../shared is absent";
 
   /** Tests run in their module's directory. */
   private static final Path DIRECTORY = Path.of("../../shared").toAbsolutePath().normalize();

@@ -1,0 +1,71 @@
+package org.quorate.testing.report;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.testing.SharedData;
+
+/** A run is green only if its reports prove it. */
+class CountsTest {
+  private static final String PASSED = "<testcase classname='A' name='passes' time='1,200.5'/>";
+
+  @TempDir Path run;
+  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+  private boolean green(String... reports) throws IOException {
+    for (int i = 0; i < reports.length; i++) {
+      Files.writeString(run.resolve(i + ".xml"), "<testsuite>" + reports[i] + "</testsuite>");
+    }
+    return Counts.passed(List.of(run), new PrintStream(printed, true, UTF_8));
+  }
+
+  private static String test(String detail) {
+    return "<testcase classname='B' name='other'>" + detail + "</testcase>";
+  }
+
+  @Test
+  void testsOfAllReportsAreAddedUpHoweverNested() throws IOException {
+    assertThat(green(PASSED, "<testsuite>" + PASSED + PASSED + "</testsuite>")).isTrue();
+    assertThat(printed.toString(UTF_8)).endsWith("3 passed, 0 failed, 0 skipped\n");
+  }
+
+  @Test
+  void aTestMaySkipWithoutTheSharedDirectory() throws IOException {
+    String skipped = "<skipped><![CDATA[Assumption failed: " + SharedData.ABSENT + "]]></skipped>";
+    assertThat(green(PASSED, test(skipped))).isTrue();
+    assertThat(printed.toString(UTF_8)).endsWith("1 passed, 0 failed, 1 skipped\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<failure message='expected 1'/>",
+        "<error/>",
+        "<flakyFailure/>",
+        "<skipped/>",
+        "<skipped message='qemu-img is missing'/>",
+        "<cut-off"
+      })
+  void anythingElseFailsTheRun(String detail) throws IOException {
+    assertThat(green(PASSED, test(detail))).isFalse();
+    assertThat(printed.toString(UTF_8))
+        .contains("FAILED ")
+        .endsWith("1 passed, 1 failed, 0 skipped\n");
+  }
+
+  @Test
+  void aRunWithoutTestsFails() throws IOException {
+    assertThat(green("")).isFalse();
+    assertThat(printed.toString(UTF_8)).contains("no test ran");
+  }
+}
