@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -260,7 +259,6 @@ record EndedCommand(String name, Work before, Work work) {
      */
     private void requireRunsOrEnded(String when) {
       await() // one that was told to end needs a moment
-          .atMost(Duration.ofSeconds(20))
           .untilAsserted(() -> requireRunsOrEndedNow(when));
     }
 

@@ -20,6 +20,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
 
@@ -27,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 @Tag(Suite.GUESTS)
 class RunningChangeTest {
   private static final VmId VM = new VmId(100);
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LIMIT = Patience.LIMIT;
 
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
   Path dir;

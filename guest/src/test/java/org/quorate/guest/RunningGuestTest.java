@@ -64,7 +64,7 @@ class RunningGuestTest {
 
   /** Its parent, the machine's first process, may take a moment to collect it. */
   private static void ended(long pid) {
-    await().atMost(LIMIT).until(() -> ProcessHandle.of(pid).isEmpty());
+    await().until(() -> ProcessHandle.of(pid).isEmpty());
   }
 
   @AfterEach
@@ -239,7 +239,7 @@ class RunningGuestTest {
     assertThat(log).last().asString().contains("proven gone").contains("without image locks");
 
     GuestStart real = new GuestStart(at, new GuestEdit(at), new LocalLocks(Path.of("/proc/locks")));
-    await().atMost(LIMIT).until(() -> at.process(VM).isEmpty());
+    await().until(() -> at.process(VM).isEmpty());
     assertThatThrownBy(() -> real.start(VM, false, true, OnceOnly.NOTHING, () -> {}, progress))
         .as("a process of this node holds it: it is alive")
         .hasMessageContaining("lock");
@@ -377,7 +377,7 @@ class RunningGuestTest {
     ProcessHandle ends =
         ProcessHandle.of(guests.status(VM).run().orElseThrow().pid()).orElseThrow();
     ends.destroyForcibly();
-    await().atMost(LIMIT).until(() -> !ends.isAlive());
+    await().until(() -> !ends.isAlive());
     guests.start(VM, false, Progress.SILENT);
     guests.stop(VM, false, Progress.SILENT);
     assertThat(heard)
@@ -396,7 +396,7 @@ class RunningGuestTest {
     guests.start(VM, false, Progress.SILENT);
     long pid = guests.status(VM).run().orElseThrow().pid();
     ProcessHandle.of(pid).orElseThrow().destroyForcibly();
-    await().atMost(LIMIT).until(() -> guests.status(VM).run().isEmpty());
+    await().until(() -> guests.status(VM).run().isEmpty());
     guests.start(VM, false, Progress.SILENT);
     long again = guests.status(VM).run().orElseThrow().pid();
     Program.run(List.of("kill", "-STOP", Long.toString(again)), LIMIT);
@@ -544,14 +544,12 @@ class RunningGuestTest {
     try (SocketChannel other = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       other.connect(UnixDomainSocketAddress.of(agent));
       await()
-          .atMost(LIMIT)
           .untilAsserted(
               () ->
                   assertThatThrownBy(() -> guests.agents().ping(VM, wait))
                       .isInstanceOf(AgentChannel.Busy.class));
     }
     await()
-        .atMost(LIMIT)
         .untilAsserted(
             () ->
                 assertThatThrownBy(() -> guests.agents().ping(VM, wait))

@@ -16,11 +16,12 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.Patience;
 
 /** Snapshots of stopped guests, in real qcow2 files. */
 class SnapshotsTest {
   private static final VmId VM = new VmId(100);
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LIMIT = Patience.LIMIT;
 
   @TempDir Path dir;
   private StoppedGuests node;

@@ -26,6 +26,7 @@ import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryStorage;
 import org.quorate.storage.mount.Mounts;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.Patience;
 
 /**
  * What every type of storage promises: files on a real disk, devices on a simulated host, and RBD
@@ -36,7 +37,7 @@ class StorageContractTest {
   private static final VmId TEMPLATE = new VmId(100);
   private static final VmId CLONE = new VmId(101);
   private static final DiskSize SIZE = DiskSize.parse("4M");
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration LIMIT = Patience.LIMIT;
 
   /** A type, and what its disks are. */
   enum Kind {

@@ -187,7 +187,7 @@ class LocalServerTest {
     send(Kind.COMMAND, "{\"argv\":[\"qm\"]}");
     started.await();
     channel.close();
-    await().atMost(Duration.ofSeconds(5)).untilTrue(interrupted);
+    await().untilTrue(interrupted);
   }
 
   @Property(tries = 300)

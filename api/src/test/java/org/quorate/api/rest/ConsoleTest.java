@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.console.Console;
 import org.quorate.api.console.Shown;
 import org.quorate.model.UserId;
+import org.quorate.testing.Patience;
 
 /** A browser opens the console of a guest, on the node that it asks and on another one. */
 class ConsoleTest {
@@ -112,14 +113,14 @@ class ConsoleTest {
   }
 
   private String next() throws InterruptedException {
-    return String.valueOf(shown.poll(20, TimeUnit.SECONDS));
+    return String.valueOf(shown.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS));
   }
 
   private void awaitText(String end) throws InterruptedException {
     Pattern wanted = Pattern.compile(end, Pattern.DOTALL);
     StringBuilder seen = new StringBuilder();
     while (!wanted.matcher(seen).find()) {
-      String more = shown.poll(20, TimeUnit.SECONDS);
+      String more = shown.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
       assertThat(more).as("after '%s'", seen).isNotNull();
       seen.append(more);
     }
@@ -145,7 +146,7 @@ class ConsoleTest {
     }
     assertThat(all).hasSize(70_000);
     browser.sendClose(WebSocket.NORMAL_CLOSURE, "").get();
-    assertThat(console.ended().get(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(console.ended().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThatThrownBy(() -> open(alpha, console))
         .as("a ticket opens one console once")
         .hasCauseInstanceOf(WebSocketHandshakeException.class);
@@ -163,7 +164,7 @@ class ConsoleTest {
     Console other =
         beta.consoles.promise(GUEST, UserId.ROOT, new Shown.SerialPort(dir.resolve("screen")));
     open(beta, other).sendText("root@pam:guessed\n", true).get();
-    assertThat(other.ended().get(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(other.ended().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
@@ -178,6 +179,6 @@ class ConsoleTest {
     awaitText("31 101\\s+/dev/pts/.*[#$] $");
     browser.sendText("0:5:exit\r", true).get();
     awaitText("closed 1000$");
-    assertThat(console.ended().get(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(console.ended().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 }

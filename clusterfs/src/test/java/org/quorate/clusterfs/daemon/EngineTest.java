@@ -27,6 +27,7 @@ import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.RowChange;
 import org.quorate.clusterfs.View;
+import org.quorate.testing.Patience;
 
 class EngineTest {
   private final List<String> happened = new CopyOnWriteArrayList<>();
@@ -59,7 +60,7 @@ class EngineTest {
 
   private static void awaitLatch(CountDownLatch latch) {
     try {
-      assertThat(latch.await(5, TimeUnit.SECONDS)).isTrue();
+      assertThat(latch.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -69,10 +69,7 @@ final class MountedNode implements AutoCloseable, Cluster, EngineListener {
     engine.votes(Votes.oneEach(1, Set.of(1)), 0);
     engine.nodes("demo", 3, List.of(new ClusterNode("pve1", 1), new ClusterNode("pve2", 2)));
     engine.start(this, this);
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .pollInterval(Duration.ofMillis(5))
-        .until(() -> engine.view().info().synced());
+    await().pollInterval(Duration.ofMillis(5)).until(() -> engine.view().info().synced());
   }
 
   void quorate(boolean now) {

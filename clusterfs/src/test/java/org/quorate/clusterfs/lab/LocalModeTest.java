@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
 
 /** A member whose cluster is gone is repaired without it, and is a member again afterwards. */
@@ -91,7 +92,6 @@ class LocalModeTest {
   private Process start(String... options) throws IOException {
     Process daemon = space.start(dir.resolve("log"), command(options));
     await()
-        .atMost(Duration.ofSeconds(90))
         .pollInterval(Duration.ofMillis(10))
         .ignoreExceptions()
         .until(() -> client().info() != null && Files.exists(pve.resolve(".members")));
@@ -99,12 +99,12 @@ class LocalModeTest {
   }
 
   private ClusterFsClient client() {
-    return new ClusterFsClient(dir.resolve("s"), Duration.ofSeconds(5));
+    return new ClusterFsClient(dir.resolve("s"), Patience.LIMIT);
   }
 
   private static void stop(Process daemon) throws InterruptedException {
     daemon.destroy();
-    assertThat(daemon.waitFor(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(daemon.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(daemon.exitValue()).isZero();
   }
 

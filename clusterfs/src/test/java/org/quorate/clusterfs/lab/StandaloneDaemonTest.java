@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
 
 /** One node without corosync.conf. */
@@ -62,7 +63,6 @@ class StandaloneDaemonTest {
   private void awaitNoMount() {
     long begin = System.nanoTime();
     await()
-        .atMost(Duration.ofSeconds(5))
         .pollInterval(Duration.ofMillis(2))
         .until(() -> space.run("ls", dir.resolve("pve").toString()).equals("0"));
     System.out.printf("dead mount gone after %,d ms%n", (System.nanoTime() - begin) / 1_000_000);
@@ -100,7 +100,7 @@ class StandaloneDaemonTest {
     assertThat(another).startsWith("1 ").contains("another quorate-clusterfs runs on this node");
 
     daemon.destroy();
-    assertThat(daemon.waitFor(5, TimeUnit.SECONDS)).isTrue();
+    assertThat(daemon.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(daemon.exitValue()).isZero();
     assertThat(pve.resolve("f0")).doesNotExist();
     assertThat(dir.resolve("s")).doesNotExist();

@@ -211,7 +211,6 @@ class ThreeNodesTest {
       long cut = System.nanoTime();
       cluster.isolate(3, true);
       await()
-          .atMost(Duration.ofSeconds(20))
           .pollInterval(Duration.ofMillis(1))
           .until(
               () ->
@@ -221,7 +220,7 @@ class ThreeNodesTest {
           "node cut off: the majority's watcher told after %,d ms%n",
           (System.nanoTime() - cut) / 1_000_000);
     }
-    await().atMost(Duration.ofSeconds(20)).until(() -> !cluster.client(3).info().quorate());
+    await().until(() -> !cluster.client(3).info().quorate());
     assertThatThrownBy(() -> Files.writeString(at(3, "minority"), "x"))
         .isInstanceOf(FileSystemException.class);
     Files.writeString(at(2, "of-the-majority"), "x");
@@ -278,9 +277,7 @@ class ThreeNodesTest {
     Files.move(at(1, "corosync.conf.new"), at(1, "corosync.conf"), StandardCopyOption.ATOMIC_MOVE);
     for (int i = 1; i <= 3; i++) {
       int node = i;
-      await()
-          .atMost(Duration.ofSeconds(20))
-          .until(() -> cluster.client(node).info().configVersion() == version);
+      await().until(() -> cluster.client(node).info().configVersion() == version);
     }
   }
 
@@ -293,9 +290,7 @@ class ThreeNodesTest {
     Files.move(at(2, "corosync.conf.new"), at(2, "corosync.conf"), StandardCopyOption.ATOMIC_MOVE);
     for (int i = 1; i <= 3; i++) {
       int node = i;
-      await()
-          .atMost(Duration.ofSeconds(20))
-          .until(() -> cluster.client(node).info().configVersion() == version + 1);
+      await().until(() -> cluster.client(node).info().configVersion() == version + 1);
       assertThat(cluster.space(node).root().resolve("etc/corosync/corosync.conf"))
           .hasContent(newer);
     }

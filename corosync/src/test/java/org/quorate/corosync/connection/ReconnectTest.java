@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.quorate.corosync.CorosyncUnavailable;
+import org.quorate.testing.Patience;
 
 /** A connection is made as soon as corosync is there, and made again after each loss. */
 class ReconnectTest {
@@ -104,7 +105,7 @@ class ReconnectTest {
   }
 
   private static Line take(BlockingQueue<Line> lines) throws InterruptedException {
-    Line line = lines.poll(10, TimeUnit.SECONDS);
+    Line line = lines.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(line).as("a connection within 10 s").isNotNull();
     return requireNonNull(line);
   }

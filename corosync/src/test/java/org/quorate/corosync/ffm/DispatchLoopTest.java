@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.Patience;
 
 /** The loop delivers, tells a loss once, and releases the connection exactly once. */
 class DispatchLoopTest {
@@ -56,8 +57,9 @@ class DispatchLoopTest {
     answers.addAll(List.of(CsResult.OK, CsResult.LIBRARY));
     loop.start();
     LibC.signal(events);
-    assertThat(story.poll(10, TimeUnit.SECONDS)).isEqualTo("released");
-    assertThat(story.poll(10, TimeUnit.SECONDS)).startsWith("lost: corosync stopped");
+    assertThat(story.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("released");
+    assertThat(story.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+        .startsWith("lost: corosync stopped");
     loop.close();
     assertThat(story).isEmpty();
   }
@@ -73,8 +75,8 @@ class DispatchLoopTest {
     answers.add(CsResult.OK);
     loop.start();
     LibC.signal(events);
-    assertThat(story.poll(10, TimeUnit.SECONDS)).isEqualTo("released");
-    assertThat(story.poll(10, TimeUnit.SECONDS)).contains("confused");
+    assertThat(story.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("released");
+    assertThat(story.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).contains("confused");
     assertThat(heard).isFalse();
     loop.close();
   }

@@ -87,9 +87,7 @@ class FenceIpmilanTest {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("sim.log").toFile())
             .start();
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> run(FenceAction.STATUS).said() == AgentSaid.ON);
+    await().until(() -> run(FenceAction.STATUS).said() == AgentSaid.ON);
   }
 
   @AfterEach

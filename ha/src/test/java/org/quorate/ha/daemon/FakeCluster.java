@@ -53,6 +53,9 @@ final class FakeCluster implements AutoCloseable {
   /** Guests that run and do not answer until they are started again. */
   final Set<ServiceId> silent = ConcurrentHashMap.newKeySet();
 
+  /** Guests that have answered a probe. */
+  final Set<ServiceId> probed = ConcurrentHashMap.newKeySet();
+
   final Set<String> violations = ConcurrentHashMap.newKeySet();
   final ConcurrentLinkedQueue<String> agentRuns = new ConcurrentLinkedQueue<>();
   final Set<Integer> watchdogs = ConcurrentHashMap.newKeySet();
@@ -82,7 +85,7 @@ final class FakeCluster implements AutoCloseable {
             () -> info(id),
             locksOf(id),
             guests(id),
-            (sid, probe, limit) -> !silent.contains(sid),
+            (sid, probe, limit) -> answersProbe(sid),
             agents(id),
             keeper,
             guard,
@@ -90,6 +93,14 @@ final class FakeCluster implements AutoCloseable {
             Optional::empty);
     daemons.put(id, daemon);
     daemon.start();
+  }
+
+  private boolean answersProbe(ServiceId guest) {
+    if (silent.contains(guest)) {
+      return false;
+    }
+    probed.add(guest);
+    return true;
   }
 
   /** Guests that show that they are ready. */

@@ -17,6 +17,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.Tree;
 import org.quorate.ha.lrm.ShutdownRequest;
+import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -167,7 +168,7 @@ class HaNodeTest {
     until(
         "the start is confirmed",
         () -> files.managerStatus().services().get(VM).state() == ServiceState.STARTED);
-    Thread.sleep(4_000); // until it was seen to answer
+    until("the probe had an answer", () -> cluster.probed.contains(VM));
     cluster.silent.add(VM);
     until("vm:100 was started again", () -> cluster.silent.isEmpty());
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
@@ -185,6 +186,9 @@ class HaNodeTest {
     NodeName master = files.managerStatus().masterNode();
     int idle = master != null && master.equals(new NodeName("node3")) ? 2 : 3;
     cluster.cutPower(idle);
+    until(
+        "the master has noticed",
+        () -> files.managerStatus().nodes().get(FakeCluster.name(idle)) == NodeState.UNKNOWN);
     Thread.sleep(1_000);
     assertThat(cluster.agentRuns).isEmpty();
   }
@@ -194,10 +198,6 @@ class HaNodeTest {
   }
 
   private static void until(String what, java.util.concurrent.Callable<Boolean> condition) {
-    await(what)
-        .atMost(Duration.ofSeconds(15))
-        .pollInterval(Duration.ofMillis(20))
-        .ignoreExceptions()
-        .until(condition);
+    await(what).pollInterval(Duration.ofMillis(20)).ignoreExceptions().until(condition);
   }
 }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,11 +84,9 @@ class GuestJobsTest {
     GuestJobs after = jobs();
     assertThat(after.takeOver()).containsOnly(Map.entry(VM, MOVE));
     goOn.countDown();
-    await().atMost(Duration.ofSeconds(5)).until(() -> did.size() == 2);
+    await().until(() -> did.size() == 2);
     assertThat(did).containsOnly("move vm:100 node2 live");
-    await()
-        .atMost(Duration.ofSeconds(5))
-        .until(() -> after.takeFinished().equals(List.of(new FinishedJob(MOVE, true))));
+    await().until(() -> after.takeFinished().equals(List.of(new FinishedJob(MOVE, true))));
   }
 
   @Test

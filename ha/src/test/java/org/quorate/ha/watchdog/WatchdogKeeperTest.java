@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.fencing.lease.Lease;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.fencing.watchdog.Watchdog;
+import org.quorate.testing.Patience;
 
 /** The watchdog is fed as long as all who rely on it hold their leases, and not a moment longer. */
 class WatchdogKeeperTest {
@@ -29,7 +30,7 @@ class WatchdogKeeperTest {
   private static final Terms GUESTS_FIRST = new Terms("/dev/watchdog", 10, LEASE, true);
   private static final Terms FAST =
       new Terms("/dev/watchdog", 10, Lease.fast(12_000, 10_000, 1_125, true), true);
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LIMIT = Patience.LIMIT;
 
   @TempDir Path directory;
   private final AtomicLong nowMs = new AtomicLong(1_000_000);

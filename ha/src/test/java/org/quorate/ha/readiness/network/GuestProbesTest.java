@@ -28,6 +28,7 @@ import org.quorate.ha.readiness.Probe;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.local.LocalFrame;
+import org.quorate.testing.Patience;
 
 /** Guests are looked at as their users would. */
 class GuestProbesTest {
@@ -92,7 +93,7 @@ class GuestProbesTest {
       assertThat(there.look(GUEST, new Probe.Agent(), Duration.ofSeconds(7))).isTrue();
       there.close();
     }
-    assertThat(call.get(5, TimeUnit.SECONDS))
+    assertThat(call.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
         .contains("/nodes/node1/qemu/100/agent/ping", "\"params\":{\"timeout\":\"7\"}");
   }
 
