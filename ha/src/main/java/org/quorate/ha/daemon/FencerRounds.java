@@ -122,8 +122,12 @@ final class FencerRounds implements Rounds.Round {
       fresh
           .switches()
           .forEach((name, switches) -> LOG.info("fence devices of {}: {}", name, switches));
+      Set<NodeName> hadDevices = devices.switches().keySet();
       devices = fresh;
       node.fencer().learn(fresh);
+      hadDevices.stream()
+          .filter(name -> !fresh.switches().containsKey(name))
+          .forEach(name -> LOG.info("fence devices of {}: none", name));
     }
     Sites now = new Reader(once).read(Sites.PATH, () -> new PlacementFiles(node.files()).sites());
     if (now != null) {
