@@ -39,7 +39,7 @@ public final class BareCluster implements AutoCloseable {
   /** Makes the namespaces; a {@link LabFailure} when the machine does not let us. */
   public static BareCluster make(BarePlan plan) {
     if (!Files.exists(plan.product().resolve("classpath"))) {
-      throw new LabFailure("Quorate is not built: run 'mvn -Pquick package' first.");
+      throw new LabFailure("Quorate is not built: run bin/build-product first.");
     }
     BareCluster cluster = new BareCluster(plan);
     try {

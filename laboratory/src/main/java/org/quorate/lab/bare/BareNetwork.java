@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.quorate.lab.network.DelayedLine;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.process.Command;
@@ -27,10 +28,16 @@ public final class BareNetwork {
     }
   }
 
-  /** Interface names have 15 bytes, and several clusters may run on a machine. */
-  private static final int TAGS = 10_000;
+  private static final Pattern DROPPED = Pattern.compile("counter packets [1-9]");
 
-  private final String tag = "qb" + ProcessHandle.current().pid() % TAGS;
+  /**
+   * Several clusters may run on a machine. With a pid of 7 digits, port names fit into 15 bytes.
+   */
+  private final String tag = "qb" + ProcessHandle.current().pid();
+
+  /** The namespaces that this object created; a name that was taken is another cluster's. */
+  private final List<String> created = new ArrayList<>();
+
   private final int size;
   private final Map<Port, Direction> cuts = new TreeMap<>();
   private final List<DelayedLine> lines = new ArrayList<>(); // between two sites, if there are
@@ -80,8 +87,9 @@ public final class BareNetwork {
     Namespaces.ip(namespace(node), atNode);
   }
 
-  private static void add(String namespace) {
+  private void add(String namespace) {
     var unused = Command.of("ip", "netns", "add", namespace).check();
+    created.add(namespace);
   }
 
   /**
@@ -114,16 +122,25 @@ public final class BareNetwork {
     apply();
   }
 
+  /** Whether the cuts have dropped a frame since they were last changed. */
+  public synchronized boolean hasDropped() {
+    String rules =
+        Command.of("nft", "list", "table", "bridge", "bare")
+            .by(Namespaces.enter(networkSwitch()), " in the switch")
+            .check();
+    return DROPPED.matcher(rules).find();
+  }
+
   private void apply() {
     StringBuilder rules = new StringBuilder();
     cuts.forEach(
         (port, direction) -> {
           String name = port(port.node(), port.link());
           if (direction != Direction.TO_NODE) {
-            rules.append("    iifname \"").append(name).append("\" drop\n");
+            rules.append("    iifname \"").append(name).append("\" counter drop\n");
           }
           if (direction != Direction.FROM_NODE) {
-            rules.append("    oifname \"").append(name).append("\" drop\n");
+            rules.append("    oifname \"").append(name).append("\" counter drop\n");
           }
         });
     String script =
@@ -146,13 +163,11 @@ public final class BareNetwork {
 
   void delete() {
     lines.forEach(DelayedLine::close);
-    for (int node = 1; node <= size; node++) {
-      delete(namespace(node));
-    }
-    delete(networkSwitch());
+    created.reversed().forEach(BareNetwork::delete);
+    created.clear();
   }
 
   private static void delete(String namespace) {
-    var unused = Command.of("ip", "netns", "delete", namespace).run(); // it may not exist
+    var unused = Command.of("ip", "netns", "delete", namespace).run();
   }
 }

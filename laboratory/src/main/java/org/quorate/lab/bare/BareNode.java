@@ -122,6 +122,20 @@ public final class BareNode {
     return daemon != null && daemon.isAlive();
   }
 
+  /** Whether the daemon is stopped by a signal. */
+  public boolean daemonPaused() {
+    try {
+      return Files.readString(Path.of("/proc/" + daemonPid() + "/status")).contains("State:\tT");
+    } catch (IOException gone) {
+      return false;
+    }
+  }
+
+  /** Whether Corosync runs. */
+  public boolean corosyncAlive() {
+    return corosync != null && corosync.isAlive();
+  }
+
   /** SIGKILL to the daemon, and waits for its end. */
   public void killDaemon() {
     end(daemon, true);

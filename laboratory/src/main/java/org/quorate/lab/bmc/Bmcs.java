@@ -12,13 +12,16 @@ import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
+import org.quorate.lab.process.Waiting;
 import org.quorate.lab.setup.Programs;
 import org.quorate.lab.supervisor.Events;
 
 /** Keeps an {@code ipmi_sim} running for every node. */
 public final class Bmcs {
   private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration END_LIMIT = Duration.ofSeconds(15);
 
   private final LabPlan plan;
   private final LabPaths paths;
@@ -28,6 +31,22 @@ public final class Bmcs {
   public Bmcs(LabPlan plan, LabPaths paths) {
     this.plan = plan;
     this.paths = paths;
+  }
+
+  /** Kills the BMCs that a crashed supervisor of this lab left: the next one needs their ports. */
+  public static void killOrphans(LabPaths paths) {
+    List<ProcessId> orphans =
+        Processes.of(paths.state()).stream().filter(Bmcs::isSimulator).toList();
+    orphans.forEach(ProcessId::kill);
+    new Waiting("the end of the old BMCs", "ps -ef", END_LIMIT)
+        .until(() -> orphans.stream().noneMatch(ProcessId::alive));
+  }
+
+  private static boolean isSimulator(ProcessId process) {
+    return ProcessHandle.of(process.pid())
+        .flatMap(handle -> handle.info().command())
+        .filter(command -> command.endsWith("/ipmi_sim"))
+        .isPresent();
   }
 
   /** Whether the BMC of {@code node} runs. */

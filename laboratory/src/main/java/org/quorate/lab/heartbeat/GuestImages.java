@@ -16,6 +16,7 @@ import java.util.zip.GZIPOutputStream;
 import org.quorate.lab.LabFailure;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.process.CommandLock;
 import org.quorate.lab.setup.Programs;
 
 /**
@@ -50,6 +51,12 @@ public final class GuestImages {
 
   /** Fetches and builds what is missing and puts it where the nodes see it. */
   public void install() throws IOException {
+    try (var unused = CommandLock.on(paths.cache().resolve("lock"))) {
+      installLocked();
+    }
+  }
+
+  private void installLocked() throws IOException {
     Path kernelTree = paths.cache().resolve("kernel");
     Path kernel = kernel(kernelTree).orElse(null);
     if (kernel == null) {

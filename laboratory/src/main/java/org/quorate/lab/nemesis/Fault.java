@@ -117,6 +117,27 @@ enum Fault {
 
   abstract void heal(BareCluster nodes, BareNode node);
 
+  /** Whether there is something to strike: a process that has ended cannot be killed. */
+  boolean canStrike(BareNode node) {
+    return switch (this) {
+      case KILL_DAEMON, PAUSE_DAEMON, FILL_DISK -> node.daemonAlive();
+      case KILL_COROSYNC, CUT_BOTH_WAYS, CUT_ONE_WAY, CUT_ONE_LINK -> node.corosyncAlive();
+      case POWER_CUT -> node.daemonAlive() && node.corosyncAlive();
+    };
+  }
+
+  /** Whether the effect can be observed; asked just before it is healed. */
+  boolean tookEffect(BareCluster nodes, BareNode node) {
+    return switch (this) {
+      case KILL_DAEMON -> !node.daemonAlive();
+      case PAUSE_DAEMON -> node.daemonPaused();
+      case KILL_COROSYNC -> !node.corosyncAlive();
+      case POWER_CUT -> !node.daemonAlive() && !node.corosyncAlive();
+      case CUT_BOTH_WAYS, CUT_ONE_WAY, CUT_ONE_LINK -> nodes.network().hasDropped();
+      case FILL_DISK -> FullDisk.isFilled(node.databaseDirectory());
+    };
+  }
+
   private static void cut(BareCluster nodes, BareNode node, Direction direction) {
     for (int link = 0; link < BarePlan.LINKS; link++) {
       nodes.network().cut(node.number(), link, direction);

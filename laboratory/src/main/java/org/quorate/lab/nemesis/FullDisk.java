@@ -27,6 +27,15 @@ final class FullDisk {
     }
   }
 
+  /** Whether {@link #fill} ran out of space. */
+  static boolean isFilled(Path directory) {
+    try {
+      return Files.size(directory.resolve(FILLER)) < FILL_MAX;
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
   static void empty(Path directory) {
     try {
       Files.deleteIfExists(directory.resolve(FILLER));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.quorate.lab.LabFailure;
 import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.bare.BarePlan;
@@ -77,6 +78,10 @@ public final class KillRun {
     List<BareNode> all = new ArrayList<>(nodes.nodes());
     BareNode victim = all.get(random.nextInt(all.size()));
     Thread.sleep(random.nextInt(LIFE_MILLIS_MAX));
+    if (!victim.daemonAlive()) {
+      throw new LabFailure(
+          "The daemon of %s ended before it was killed; look at its log.".formatted(victim.name()));
+    }
     victim.killDaemon();
     victim.startDaemon();
     pace.rest();

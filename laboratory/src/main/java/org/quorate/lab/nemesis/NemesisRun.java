@@ -19,6 +19,9 @@ import org.quorate.lab.process.Waiting;
 
 /** Clients write and read on all nodes while one node after another is hurt. */
 public final class NemesisRun {
+  /** Starts the line about a fault that had no effect; such a fault is not counted. */
+  static final String MISSED = "this fault had no effect: ";
+
   private static final int CLIENTS_EACH = 2;
   private static final int REST_MILLIS_MAX = 40;
 
@@ -92,10 +95,15 @@ public final class NemesisRun {
               fault.description(),
               millis / 1e3,
               recorder.counts()));
+      boolean possible = hit.stream().allMatch(fault::canStrike);
       hit.forEach(node -> fault.strike(nodes, node, random));
       Waiting.pause(Duration.ofMillis(millis));
+      if (possible && hit.stream().allMatch(node -> fault.tookEffect(nodes, node))) {
+        count++;
+      } else {
+        progress.accept(MISSED + fault.description());
+      }
       hit.forEach(node -> fault.heal(nodes, node));
-      count++;
       recover(nodes);
     }
     return count;

@@ -18,6 +18,7 @@ import java.util.concurrent.FutureTask;
 import org.quorate.lab.LabFailure;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.process.ProcessId;
 
 /** Named network namespaces. */
 public final class Namespaces {
@@ -29,19 +30,29 @@ public final class Namespaces {
 
   private Namespaces() {}
 
-  /** The names of all lab's namespaces that exist. */
+  /** The lab's namespaces that exist: the switch's, the BMCs' and the nodes'. */
   public static List<String> existing() {
     if (!Files.isDirectory(DIRECTORY)) {
       return List.of();
     }
     List<String> names = new ArrayList<>();
-    String pattern = LabPlan.NAMESPACE_PREFIX + "*";
+    String pattern = LabPlan.NAMESPACE_PREFIX + "{switch,bmc,node[1-9]}";
     try (DirectoryStream<Path> found = Files.newDirectoryStream(DIRECTORY, pattern)) {
       found.forEach(path -> names.add(path.getFileName().toString()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return names.stream().sorted().toList();
+  }
+
+  /** Whether {@code process} runs in the namespace {@code name}. */
+  public static boolean contains(String name, ProcessId process) {
+    try {
+      return Files.isSameFile(
+          DIRECTORY.resolve(name), Path.of("/proc/" + process.pid() + "/ns/net"));
+    } catch (IOException gone) {
+      return false;
+    }
   }
 
   /** Makes a namespace unless it exists. */

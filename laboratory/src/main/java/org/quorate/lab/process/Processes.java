@@ -45,10 +45,18 @@ public final class Processes {
     return found;
   }
 
+  /** The processes of the lab with that state directory, without the calling one. */
+  public static List<ProcessId> of(Path stateDirectory) {
+    return marked().stream()
+        .filter(marked -> marked.stateDirectory().equals(stateDirectory))
+        .map(Marked::process)
+        .toList();
+  }
+
   private static Optional<Path> marker(Path process) {
     try {
       String environment =
-          new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.ISO_8859_1);
+          new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.UTF_8);
       String start = MARKER + "=";
       return Arrays.stream(environment.split("\0"))
           .filter(variable -> variable.startsWith(start))

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.lab.LabFailure;
 import org.quorate.lab.Progress;
+import org.quorate.lab.bmc.Bmcs;
 import org.quorate.lab.cluster.Formation;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.heartbeat.GuestImages;
@@ -17,6 +18,7 @@ import org.quorate.lab.network.Switch;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.process.CommandLock;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
 import org.quorate.lab.process.Waiting;
@@ -57,6 +59,13 @@ public final class BringUp {
    */
   public LabPlan up(Optional<Integer> nodes, boolean fresh, boolean cluster) throws IOException {
     Requirements.checkMachine();
+    try (var unused = CommandLock.onNamespaces()) {
+      return upLocked(nodes, fresh, cluster);
+    }
+  }
+
+  private LabPlan upLocked(Optional<Integer> nodes, boolean fresh, boolean cluster)
+      throws IOException {
     Requirements.checkAlone(paths);
     LabPlan plan = plan(nodes, fresh);
     if (!fresh && isUp(plan)) {
@@ -67,7 +76,7 @@ public final class BringUp {
       progress.step(
           "removing the old lab",
           () -> {
-            var unused = new Removal(paths).down();
+            var unused = new Removal(paths).downLocked();
             new Removal(paths).wipe();
           });
     }
@@ -126,7 +135,10 @@ public final class BringUp {
   }
 
   private void startSupervisor(LabPlan plan) throws IOException {
-    killOldBmcs();
+    Bmcs.killOrphans(paths);
+    if (Processes.of(paths.state()).isEmpty()) {
+      new Switch().delete(); // a crashed lab of another size may have left it
+    }
     if (!Files.exists(Namespaces.DIRECTORY)) {
       Files.writeString(paths.madeNamespaceDirectory(), "");
     }
@@ -139,19 +151,6 @@ public final class BringUp {
           new Waiting("the lab's supervisor", paths.supervisorLog().toString(), SUPERVISOR_LIMIT)
               .until(supervisor::running);
         });
-  }
-
-  /** A crashed supervisor leaves its BMCs, whose ports the next one needs. */
-  private void killOldBmcs() {
-    Processes.marked().stream()
-        .map(Processes.Marked::process)
-        .filter(
-            process ->
-                ProcessHandle.of(process.pid())
-                    .flatMap(handle -> handle.info().command())
-                    .filter(command -> command.endsWith("/ipmi_sim"))
-                    .isPresent())
-        .forEach(ProcessId::kill);
   }
 
   private void launch(LabPlan plan) throws IOException {

@@ -15,6 +15,7 @@ import org.quorate.lab.network.Switch;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.process.CommandLock;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
 import org.quorate.lab.process.Waiting;
@@ -36,6 +37,13 @@ public final class Removal {
    * whether there was anything.
    */
   public boolean down() throws IOException {
+    try (var unused = CommandLock.onNamespaces()) {
+      return downLocked();
+    }
+  }
+
+  /** As {@link #down}, for a caller that holds {@link CommandLock#onNamespaces}. */
+  boolean downLocked() throws IOException {
     SupervisorClient supervisor = new SupervisorClient(paths);
     boolean found = supervisor.running();
     if (found) {
@@ -71,10 +79,7 @@ public final class Removal {
   }
 
   private List<ProcessId> mine() {
-    return Processes.marked().stream()
-        .filter(marked -> marked.stateDirectory().equals(paths.state()))
-        .map(Processes.Marked::process)
-        .toList();
+    return Processes.of(paths.state());
   }
 
   /** {@code ip netns} makes its directory a mount; it goes with the lab that caused it. */

@@ -5,8 +5,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.quorate.lab.LabFailure;
+import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
@@ -48,7 +50,7 @@ public final class Requirements {
     }
   }
 
-  /** Refuses a second lab: the names of its namespaces are the machine's only ones. */
+  /** Refuses a second lab that would need the same namespace names. */
   public static void checkAlone(LabPaths paths) {
     otherLab(paths)
         .ifPresent(
@@ -59,11 +61,17 @@ public final class Requirements {
             });
   }
 
-  /** The state directory of another lab that has living processes on this machine. */
+  /**
+   * The state directory of another lab whose processes use the namespaces that we see. A lab with a
+   * /run of its own, as each test's, has other namespaces under the same names.
+   */
   static Optional<Path> otherLab(LabPaths paths) {
+    List<String> names = Namespaces.existing();
     return Processes.marked().stream()
+        .filter(marked -> !marked.stateDirectory().equals(paths.state()))
+        .filter(
+            marked -> names.stream().anyMatch(name -> Namespaces.contains(name, marked.process())))
         .map(Processes.Marked::stateDirectory)
-        .filter(state -> !state.equals(paths.state()))
         .findFirst();
   }
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,15 +36,22 @@ class NemesisTest {
 
   @Test
   void threeNodesKeepTheirPromisesWhileTheyAreHurt() throws Exception {
-    kept(
-        new NemesisRun(PRODUCT, System.out::println)
-            .run(3, Duration.ofSeconds(30), SEED, Path.of("target", "nemesis.history")));
+    List<String> progress = new ArrayList<>();
+    Consumer<String> recorded = progress::add;
+    Outcome outcome =
+        new NemesisRun(PRODUCT, recorded.andThen(System.out::println))
+            .run(3, Duration.ofSeconds(30), SEED, Path.of("target", "nemesis.history"));
+    kept(outcome);
+    assertThat(outcome.faults()).as("faults that took effect").isPositive();
+    assertThat(progress).noneMatch(line -> line.startsWith(NemesisRun.MISSED));
   }
 
   @Test
   void aDaemonKilledTwentyTimesComesBackWithEverythingAcknowledged() throws Exception {
-    kept(
+    Outcome outcome =
         new KillRun(PRODUCT, System.out::println)
-            .run(1, 20, SEED, Path.of("target", "kills.history")));
+            .run(1, 20, SEED, Path.of("target", "kills.history"));
+    kept(outcome);
+    assertThat(outcome.faults()).as("kills of a running daemon").isEqualTo(20);
   }
 }
