@@ -4,116 +4,117 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.quorate.lab.demo.HeartbeatGuest;
-import org.quorate.lab.network.Cut;
 import org.quorate.lab.plan.LabNode;
-import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
 import org.quorate.testing.Suite;
 
 /**
  * The users' first complaint: a network that blinks resets every host. Here it resets none: a node
- * that lost its cluster stops its HA guests, proves that they are gone, and stays up. The tests
- * share one lab, in order.
+ * that lost its cluster stops its HA guests, proves that they are gone, and stays up.
  */
 @Tag(Suite.HA)
-@TestMethodOrder(OrderAnnotation.class)
 class BlinkingNetworkTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final Duration BLINK = Duration.ofSeconds(90);
 
-  @RegisterExtension static final TestLab LAB = new TestLab("blink-state", 3, LIMIT);
+  @RegisterExtension
+  static final TestLab LAB = new TestLab("blink-state", 3, LIMIT).freshAfterFailure();
 
-  private static final LabNode NODE1 = LAB.node("node1");
-  private static final LabNode NODE2 = LAB.node("node2");
-  private static final HeartbeatGuest GUEST = LAB.guest();
+  private static final LabFaults FAULTS = new LabFaults(LAB);
+  private static final HaGuest GUEST = new HaGuest(LAB);
 
-  @BeforeAll
-  static void startTheGuest() throws IOException {
-    LAB.startHighlyAvailable(GUEST, NODE1);
-  }
+  /** The node that runs the HA guest when a scenario begins. */
+  private LabNode host;
 
-  private static List<Cut> both(LabNode node) {
-    return List.of(new Cut(node, Network.LINK0, false), new Cut(node, Network.LINK1, false));
+  @BeforeEach
+  void anHaGuestRuns() throws IOException {
+    host = GUEST.ensureRunning();
+    FAULTS.awaitLinks();
   }
 
   @Test
-  @Order(1)
   void theStatusShowsProfileAndWatchdog() {
+    String armed = "watchdog " + host.name() + " (armed by";
     LAB.waitFor(
-        "the armed watchdog",
-        NODE1,
-        () -> LAB.run(NODE1, "ha-manager", "status").contains("watchdog node1 (armed by"));
-    assertThat(LAB.run(NODE1, "ha-manager", "status"))
-        .containsPattern("watchdog node1 \\(armed by .*LRM, \\d+ s left, /dev/watchdog")
+        "the armed watchdog", host, () -> LAB.run(host, "ha-manager", "status").contains(armed));
+    assertThat(LAB.run(host, "ha-manager", "status"))
+        .containsPattern(Pattern.quote(armed) + " .*LRM, \\d+ s left, /dev/watchdog")
         .contains("profile fast, all managers are Quorate's");
   }
 
   @Test
-  @Order(2)
-  void allLinksOfAllNodesCutFor90SecondsResetNoHost() throws IOException {
-    LAB.run(NODE2, "qm", "create", "210", "--memory", "16");
+  void allLinksOfAllNodesCutFor90SecondsResetNoHost() {
+    LabNode other = FAULTS.others(host).getFirst();
+    LAB.run(other, "qm", "create", "210", "--memory", "16");
+    String boot = GUEST.boot();
     List<Optional<ProcessId>> before = LAB.hosts();
-    List<Cut> all = new ArrayList<>();
-    LAB.plan.nodes().forEach(node -> all.addAll(both(node)));
-    LAB.cuts.add(all);
+    FAULTS.isolateAll();
     Waiting.pause(BLINK);
     assertThat(GUEST.host()).as("the guest, without a cluster").isEmpty();
     assertThat(LAB.hosts()).as("no host was reset").isEqualTo(before);
-    var start = LAB.shell.command(NODE2, "qm", "start", "210").within(LIMIT).run();
+    var start = LAB.shell.command(other, "qm", "start", "210").within(LIMIT).run();
     assertThat(start.ok()).as("a guest outside HA starts without quorum").isFalse();
     assertThat(start.err()).contains("no quorum?", "'pvecm status'", "'pvecm expected 1'");
-    LAB.cuts.heal(Optional.empty());
-    LAB.waitFor("the guest after the links returned", NODE1, () -> GUEST.host().isPresent());
+    FAULTS.healLinks();
+    GUEST.awaitRestart(boot);
     LAB.waitFor(
         "all nodes together",
-        NODE1,
-        () -> !LAB.run(NODE1, "ha-manager", "status").contains(" lost ("));
+        host,
+        () -> !LAB.run(host, "ha-manager", "status").contains(" lost ("));
     assertThat(LAB.hosts()).as("who came a moment later was not shot").isEqualTo(before);
-    assertThat(LAB.record(GUEST).violations()).as("foreign writes").isZero();
+    GUEST.assertNoForeignWrites();
+    LAB.run(other, "qm", "destroy", "210");
   }
 
   @Test
-  @Order(3)
-  void anIsolatedNodeWithoutAFenceDeviceIsWaitedForByItsLeaseAndNotReset() throws IOException {
-    LAB.run(NODE1, "rm", "/etc/pve/ha/fence.cfg");
-    LabNode host = GUEST.host().orElseThrow();
+  void anIsolatedNodeWithoutAFenceDeviceIsWaitedForByItsLeaseAndNotReset() {
+    LAB.discardAfterScenario(); // it has no fence devices any more
+    LAB.run(host, "rm", "/etc/pve/ha/fence.cfg");
     LAB.run(host, "qm", "create", "211", "--memory", "16");
     LAB.run(host, "qm", "start", "211");
     List<Optional<ProcessId>> before = LAB.hosts();
-    Waiting.pause(Duration.ofSeconds(12)); // until every node has read that
-    LAB.cuts.add(both(host));
-    LAB.waitFor(
-        "the guest on another node",
-        NODE1,
-        () -> GUEST.host().filter(now -> !now.equals(host)).isPresent());
-    LabNode survivor = GUEST.host().orElseThrow();
+    FAULTS.others(host).forEach(this::awaitNoFenceDevice);
+    String boot = GUEST.boot();
+    FAULTS.isolate(host);
+    FAULTS.awaitAlone(host);
+    LabNode survivor = GUEST.awaitRestart(boot);
+    assertThat(survivor).isNotEqualTo(host);
     assertThat(LAB.run(survivor, "ha-manager", "status"))
         .contains("ledger " + host.name() + " lost", "proven off by lease");
     LAB.run(survivor, "mv", config(host, 211), config(survivor, 211));
-    LAB.cuts.heal(Optional.empty());
+    FAULTS.healLinks();
     LAB.waitFor(
         "the node's return",
-        NODE1,
+        host,
         () -> { // idle where the HA manager had to begin anew
           String status = LAB.run(survivor, "ha-manager", "status");
           return status.contains("lrm " + host.name() + " (active")
               || status.contains("lrm " + host.name() + " (idle");
         });
     assertThat(LAB.hosts()).as("no host was reset").isEqualTo(before);
-    assertThat(LAB.record(GUEST).violations()).as("foreign writes").isZero();
+    GUEST.assertNoForeignWrites();
     aGuestThatWasMovedMeanwhileIsTold(host, survivor);
+  }
+
+  /** The HA manager rereads fence.cfg periodically, and logs what changed. */
+  private void awaitNoFenceDevice(LabNode node) {
+    String line = "fence devices of " + host.name() + ": none";
+    LAB.waitFor(
+        node.name() + " to have no fence device for " + host.name(),
+        node,
+        () ->
+            LAB.shell
+                .command(node, "grep", "-qF", line, "/var/log/quorate/quorate-ha.log")
+                .run()
+                .ok());
   }
 
   /** 211 runs on that node, and its file was moved by hand while nobody could see it. */

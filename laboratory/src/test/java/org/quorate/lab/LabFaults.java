@@ -78,6 +78,11 @@ final class LabFaults {
   /** Repairs all links, and waits until Corosync uses them on every node that is on. */
   void healLinks() {
     lab.cuts.heal(Optional.empty());
+    awaitLinks();
+  }
+
+  /** Waits until both Corosync links connect all nodes that are on. */
+  void awaitLinks() {
     List<LabNode> on = lab.plan.nodes().stream().filter(lab.shell::on).toList();
     for (LabNode node : on) {
       lab.waitFor(

@@ -48,6 +48,13 @@ class SilentGuestTest {
                 .contains(shown));
   }
 
+  private static boolean pageIsServed() {
+    return LAB.shell
+        .command(NODE1, "busybox", "wget", "-qO-", "http://" + ADDRESS + "/health")
+        .run()
+        .ok();
+  }
+
   private static String boot() {
     return LAB.record(GUEST).boot();
   }
@@ -62,7 +69,9 @@ class SilentGuestTest {
     run("ha-manager", "probe", "add", SERVICE, "http://" + ADDRESS + "/health");
     run("ha-manager", "probe", "set", SERVICE, "--interval", "2", "--timeout", "1", "--grace", "5");
     waitFor("the healthy guest", "probe", "healthy");
+    assertThat(pageIsServed()).as("the page before the fault").isTrue();
     run("rm", PAGE);
+    assertThat(pageIsServed()).as("the page after the fault").isFalse();
     LAB.waitFor("the restart", NODE1, () -> !boot().equals(first));
     String second = boot();
     waitFor("the brake", "status", "no restart is left and its max_relocate is 0");
