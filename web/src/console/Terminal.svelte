@@ -6,7 +6,7 @@
   import { onMount } from 'svelte';
   import type { Connection } from './connection';
   import { message, socketOf, type Proxy } from './protocol';
-  import { documentWithSheets } from './sheets';
+  import { documentWithSheets, withSheets } from './sheets';
 
   const { path, proxy, connected, ended }: { path: string; proxy: Proxy } & Connection = $props();
 
@@ -29,7 +29,7 @@
     socket.binaryType = 'arraybuffer';
     terminal = new Terminal({ documentOverride: documentWithSheets(), fontFamily: 'ui-monospace, Menlo, "DejaVu Sans Mono", monospace', fontSize: 14, scrollback: 10_000 });
     terminal.loadAddon(fit);
-    terminal.open(box);
+    withSheets(() => terminal.open(box));
     terminal.onData(text => send(message.input(text)));
     terminal.onResize(({ cols, rows }) => send(message.size(cols, rows)));
     socket.onopen = () => send(message.login(proxy));

@@ -12,15 +12,28 @@ function sheetElement(): HTMLElement {
   return element;
 }
 
+/** Replaces <style> elements only. */
+const createElement = (tag: string) => (tag === 'style' ? sheetElement() : Document.prototype.createElement.call(document, tag));
+
 /** This document for xterm.js, which makes <style> elements with its colours and sizes. */
 export function documentWithSheets(): Document {
   return new Proxy(document, {
     get(target, name) {
       if (name === 'createElement') {
-        return (tag: string) => (tag === 'style' ? sheetElement() : target.createElement(tag));
+        return createElement;
       }
       const value = Reflect.get(target, name, target);
       return typeof value === 'function' ? value.bind(target) : value;
     },
   });
+}
+
+/** Runs `action` while the real document replaces <style> elements too: xterm.js 6.0 ignores `documentOverride` for its scrollbar. */
+export function withSheets(action: () => void) {
+  Object.defineProperty(document, 'createElement', { value: createElement, configurable: true });
+  try {
+    action();
+  } finally {
+    Reflect.deleteProperty(document, 'createElement');
+  }
 }

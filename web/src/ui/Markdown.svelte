@@ -20,7 +20,7 @@
   /** Headings of a note stand below those of the page. */
   const level = (depth: number) => `h${Math.min(6, depth + 2)}`;
 
-  /** The lexer escapes nothing but what it was told to. */
+  /** Plain text has nothing below it and is shown from `raw`: its `text` may be escaped for HTML. */
   const below = (token: Token) => ('tokens' in token ? token.tokens : undefined) ?? [];
 </script>
 
@@ -39,13 +39,14 @@
   {:else if token.type === 'codespan'}<code>{token.text}</code>
   {:else if token.type === 'code'}<pre>{token.text}</pre>
   {:else if token.type === 'blockquote'}<blockquote>{@render all(below(token))}</blockquote>
-  {:else if token.type === 'list'}<svelte:element this={token.ordered ? 'ol' : 'ul'}>{#each token.items as item, index (index)}<li>{#if item.task}{item.checked ? '☑' : '☐'} {/if}{@render all(item.tokens)}</li>{/each}</svelte:element>
+  {:else if token.type === 'list'}<svelte:element this={token.ordered ? 'ol' : 'ul'}>{#each token.items as item, index (index)}<li>{@render all(item.tokens)}</li>{/each}</svelte:element>
   {:else if token.type === 'table'}<table class="table"><thead>{@render row(token.header, 'th')}</thead><tbody>{#each token.rows as cells, index (index)}{@render row(cells, 'td')}{/each}</tbody></table>
   {:else if token.type === 'link' && SAFE.test(token.href)}<a href={token.href} target={token.href.startsWith('#') ? undefined : '_blank'} rel="noreferrer">{@render all(below(token))}</a>
+  {:else if token.type === 'checkbox'}{token.checked ? '☑ ' : '☐ '}
   {:else if token.type === 'br'}<br />
   {:else if token.type === 'hr'}<hr />
   {:else if token.type === 'space' || token.type === 'def'}{:else if below(token).length}{@render all(below(token))}
-  {:else if token.type === 'text' || token.type === 'escape'}{token.text}
+  {:else if token.type === 'escape'}{token.text}
   {:else}{token.raw}{/if}
 {/snippet}
 

@@ -113,6 +113,19 @@ story('the serial console types and prints, also after the screen', '#/console/1
   await page.getByText('mock login:').waitFor();
   await page.keyboard.type('uname');
   await page.getByText('mock login: uname').waitFor();
+  const slider = await page.locator('.xterm .scrollbar.vertical > .slider').evaluate(element => getComputedStyle(element).backgroundColor);
+  assert.notEqual(slider, 'rgba(0, 0, 0, 0)', 'the scrollbar is transparent');
+});
+
+story('notes show task lists, and HTML as it was written', '#/guests', async (page, { cluster }) => {
+  const written = 'R&D &#35; <b>bold</b> <script>alert(1)</script>';
+  cluster.config('102').description = `- [x] backup\n- [ ] upgrade\n\n[link](javascript:void) ${written}`;
+  await page.evaluate(() => (location.hash = '#/guest/102'));
+  const notes = page.locator('.markdown');
+  await notes.waitFor();
+  assert.deepEqual(await notes.locator('li').allInnerTexts(), ['☑ backup', '☐ upgrade']);
+  assert.equal(await notes.locator('p').innerText(), `link ${written}`);
+  assert.equal(await notes.locator('a, b, script').count(), 0);
 });
 
 story('a console stays when the node that the guest left refuses late', '#/guests', async (page, { cluster }) => {
