@@ -43,7 +43,7 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <bouncycastle.version>1.86</bouncycastle.version>
     <errorprone.version>2.50.0</errorprone.version>
-    <helidon.version>4.3.1</helidon.version>
+    <helidon.version>4.5.0</helidon.version>
     <jackson.version>3.2.4</jackson.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>

@@ -1,8 +1,6 @@
 package org.quorate.api.rest;
 
 import io.helidon.common.socket.SocketOptions;
-import io.helidon.common.tls.Tls;
-import io.helidon.common.tls.TlsClientAuth;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http1.Http1Config;
@@ -72,7 +70,7 @@ public final class RestServer implements AutoCloseable {
     RestHandler handler = new RestHandler(dispatcher, identification, listen.refusalDelay());
     Console console = new Console();
     WebServer server =
-        WebServer.builder()
+        ServerTls.configure(WebServer.builder(), tls.serving())
             .address(listen.address())
             .port(listen.port())
             .maxTcpConnections(MAX_CONNECTIONS)
@@ -80,7 +78,6 @@ public final class RestServer implements AutoCloseable {
             .shutdownHook(false)
             .connectionOptions(AT_ONCE)
             .shutdownGracePeriod(Duration.ofMillis(300))
-            .tls(Tls.builder().sslContext(tls.serving()).clientAuth(TlsClientAuth.OPTIONAL).build())
             .protocolsDiscoverServices(false)
             .addConnectionSelector(
                 Http1ConnectionSelector.builder()

@@ -3,6 +3,9 @@ package org.quorate.api.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -325,6 +328,41 @@ class RestServerTest {
     assertThat(engine.getEnabledProtocols())
         .contains("TLSv1.2", "TLSv1.3")
         .doesNotContain("SSLv3", "TLSv1", "TLSv1.1");
+  }
+
+  @Test
+  void failedHandshakesDoNotCountAgainstTheConnectionLimit() throws IOException {
+    for (int i = 0; i <= RestServer.MAX_CONNECTIONS; i++) {
+      try (Socket tcp = connect()) {
+        tcp.shutdownOutput();
+        tcp.getInputStream().readAllBytes();
+      }
+    }
+    assertThat(client.get("/api2/json/echo").status()).isEqualTo(200);
+  }
+
+  @Test
+  void theTcpConnectionIsClosedWithItsTlsSession() throws IOException {
+    try (Socket tcp = connect();
+        Socket tls =
+            node.tls
+                .asking(node.name)
+                .getSocketFactory()
+                .createSocket(tcp, "node1", node.port(), /* autoClose= */ false)) {
+      String request = "GET / HTTP/1.1\r\nHost: node\r\n\r\n";
+      tls.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      tls.shutdownOutput();
+      assertThat(tls.getInputStream().readAllBytes())
+          .asString(StandardCharsets.UTF_8)
+          .startsWith("HTTP/1.1 200");
+      assertThat(tcp.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  private static Socket connect() throws IOException {
+    Socket tcp = new Socket(InetAddress.getLoopbackAddress(), node.port());
+    tcp.setSoTimeout(60_000);
+    return tcp;
   }
 
   @Test

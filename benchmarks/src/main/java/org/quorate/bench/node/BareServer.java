@@ -1,8 +1,6 @@
 package org.quorate.bench.node;
 
 import io.helidon.common.socket.SocketOptions;
-import io.helidon.common.tls.Tls;
-import io.helidon.common.tls.TlsClientAuth;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
 import io.helidon.webserver.WebServer;
@@ -17,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeTls;
+import org.quorate.api.rest.ServerTls;
 import org.quorate.bench.node.HttpsConnection.Reply;
 import org.quorate.model.NodeName;
 
@@ -40,10 +39,9 @@ public final class BareServer {
     BareServer bare = new BareServer(Integer.parseInt(arguments[1]));
     NodeTls tls = NodeTls.load(new ClusterKeys(Path.of("/etc/pve")), new NodeName(arguments[2]));
     WebServer server =
-        WebServer.builder()
+        ServerTls.configure(WebServer.builder(), tls.serving())
             .port(Integer.parseInt(arguments[0]))
             .connectionOptions(SocketOptions.builder().tcpNoDelay(true).build())
-            .tls(Tls.builder().sslContext(tls.serving()).clientAuth(TlsClientAuth.OPTIONAL).build())
             .routing((HttpRouting.Builder routing) -> routing.any(bare::handle))
             .build()
             .start();
