@@ -103,7 +103,6 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
-      <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>1.10.1</version><scope>test</scope></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.0</version><scope>test</scope></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>0.30.0</version><scope>test</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version><scope>test</scope></dependency>
@@ -111,7 +110,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Every module: null annotations, and the tests' three libraries. -->
+  <!-- Every module: null annotations, and the tests' two libraries. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -125,11 +124,6 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -241,15 +235,13 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <!-- jqwik remembers what failed in one file, which two JVMs cannot share. -->
-          <argLine>${test.jvm.args} ${test.jvm.speed} -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
+          <argLine>${test.jvm.args} ${test.jvm.speed}</argLine>
           <forkCount>${test.jvms}</forkCount>
           <groups>none()</groups> <!-- a tag names a suite -->
           <reportsDirectory>${test.reports}</reportsDirectory>
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>
-              jqwik.reporting.onlyfailures = true
               jazzer.hooks = ${fuzz.hooks}
             </configurationParameters>
           </properties>

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** Finding, permission, verification: the order and the words that clients see. */
 class MethodTableTest {

@@ -8,12 +8,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 import picocli.CommandLine;
 
 /** An administrator asks what would happen, with nothing but a copy of /etc/pve. */

@@ -5,12 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +14,11 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.LongRange;
+import org.quorate.testing.property.Property;
 
 /**
  * storage.cfg, volume names and sizes are read as Proxmox VE writes them; nothing leaves a storage.
@@ -213,10 +212,9 @@ class StorageFormatsTest {
     QcowHeader.parse(bytes).ifPresent(h -> assertThat(h.virtualBytes()).isNotNegative());
   }
 
-  @Provide
-  Arbitrary<String> names() {
-    Arbitrary<String> parts =
-        Arbitraries.of(
+  Generator<String> names() {
+    Generator<String> parts =
+        Generators.of(
                 "100",
                 "..",
                 ".",
@@ -227,9 +225,8 @@ class StorageFormatsTest {
                 "a.iso",
                 "~",
                 "vm-1-\\.qcow2")
-            .list()
-            .ofMaxSize(5)
+            .list(0, 5)
             .map(list -> String.join("/", list));
-    return Arbitraries.oneOf(List.of(parts, Arbitraries.strings()));
+    return Generators.oneOf(parts, Generators.strings());
   }
 }

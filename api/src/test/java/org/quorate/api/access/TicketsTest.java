@@ -8,11 +8,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.UserId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
 
 /** Tickets are good for their user, their time and their cluster, and for nothing else. */
 class TicketsTest {

@@ -24,6 +24,7 @@ import org.quorate.corosync.conf.NewCluster;
 import org.quorate.corosync.status.Outside;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.testing.Seeds;
 
 /**
  * The methods that form a cluster under any parameters: on a node that is alone, and on one that
@@ -77,9 +78,9 @@ class EveryClusterMethodTest {
     LinkMethods network =
         new LinkMethods(
             new SharedConfiguration(files), (node, request) -> links.answer(), SELF, () -> links);
-    long seed = System.nanoTime();
-    assertThat(AnyCalls.defects(new MethodTable(List.of(forming, network)), root, seed, 40))
-        .as("seed " + seed)
+    assertThat(
+            AnyCalls.defects(new MethodTable(List.of(forming, network)), root, Seeds.ofRun(), 40))
+        .as(Seeds.replay(getClass()))
         .isEmpty();
   }
 

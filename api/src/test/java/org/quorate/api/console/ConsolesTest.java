@@ -16,9 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
@@ -26,6 +23,9 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
 
 /** Who may open a console, and what a terminal's messages mean. */
 class ConsolesTest {

@@ -29,6 +29,7 @@ import org.quorate.api.MethodTable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.local.LocalFrame;
+import org.quorate.testing.Seeds;
 
 /** The daemon as a whole, before, without and after /etc/pve. */
 class ApiDaemonTest {
@@ -109,8 +110,9 @@ class ApiDaemonTest {
                 .toList();
     MethodTable table =
         new MethodTable(List.of(deaf), user -> Optional.of((path, privilege) -> false));
-    long seed = System.nanoTime();
-    assertThat(AnyCalls.defects(table, etcPve, seed, 10)).as("seed " + seed).isEmpty();
+    assertThat(AnyCalls.defects(table, etcPve, Seeds.ofRun(), 10))
+        .as(Seeds.replay(getClass()))
+        .isEmpty();
     assertThat(table.methods()).hasSameSizeAs(methods);
   }
 

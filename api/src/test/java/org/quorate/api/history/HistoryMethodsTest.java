@@ -27,6 +27,7 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.Lines;
 import org.quorate.model.NodeName;
 import org.quorate.testing.Patience;
+import org.quorate.testing.Seeds;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A file's changes and how it is taken back, over a daemon that knows three changes of a file. */
@@ -152,8 +153,9 @@ class HistoryMethodsTest {
   void noCallIsADefect() {
     MethodTable table =
         new MethodTable(List.of(new HistoryMethods(client, new NodeName("node1"), dir)));
-    long seed = System.nanoTime();
-    assertThat(AnyCalls.defects(table, dir, seed, 40)).as("seed " + seed).isEmpty();
+    assertThat(AnyCalls.defects(table, dir, Seeds.ofRun(), 40))
+        .as(Seeds.replay(getClass()))
+        .isEmpty();
   }
 
   private void refused(String path, long number, String why) {

@@ -2,10 +2,10 @@ package org.quorate.api.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.host.ProcFiles.CpuTicks;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** Figures from proc(5). */
 class ProcFilesTest {

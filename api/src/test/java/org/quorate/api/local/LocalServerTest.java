@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +34,8 @@ import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.local.LocalFrame.Kind;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** Calls and sessions over the Unix socket. */
 class LocalServerTest {
@@ -55,8 +55,12 @@ class LocalServerTest {
 
   @AfterEach
   void stop() throws IOException {
-    channel.close();
-    server.close();
+    if (channel != null) {
+      channel.close();
+    }
+    if (server != null) {
+      server.close();
+    }
   }
 
   private void connect(int uid, CommandLines commands) throws IOException {

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.pki.AuthorityRenewal.Authorities;
 import org.quorate.api.pki.AuthorityRenewal.Decision;
 import org.quorate.api.pki.AuthorityRenewal.Step;
 import org.quorate.api.pki.AuthorityRenewal.Word;
 import org.quorate.model.NodeName;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** An authority is renewed while every node goes on trusting every other. */
 class AuthorityRenewalTest {

@@ -13,12 +13,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** A node alone makes everything; one that joins gets a certificate of the cluster's authority. */
 class ClusterKeysTest {

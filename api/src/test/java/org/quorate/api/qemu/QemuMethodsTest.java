@@ -38,6 +38,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.UserId;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.Seeds;
 
 /** Guests over the API, none of them running; a task's body runs at once. */
 class QemuMethodsTest {
@@ -602,7 +603,8 @@ class QemuMethodsTest {
   @Test
   void noCallIsADefect() throws IOException {
     create(Map.of("name", "web"));
-    long seed = System.nanoTime();
-    assertThat(AnyCalls.defects(table, dir, seed, 2)).as("seed " + seed).isEmpty();
+    assertThat(AnyCalls.defects(table, dir, Seeds.ofRun(), 2))
+        .as(Seeds.replay(getClass()))
+        .isEmpty();
   }
 }

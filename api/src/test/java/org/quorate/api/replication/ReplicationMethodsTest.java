@@ -33,6 +33,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.Seeds;
 
 /** Replication jobs over the API, and when they run; what copies the disks is played. */
 class ReplicationMethodsTest {
@@ -267,7 +268,8 @@ class ReplicationMethodsTest {
   @Test
   void noCallIsADefect() {
     create("100-0", "node2");
-    long seed = System.nanoTime();
-    assertThat(AnyCalls.defects(table, dir, seed, 40)).as("seed " + seed).isEmpty();
+    assertThat(AnyCalls.defects(table, dir, Seeds.ofRun(), 40))
+        .as(Seeds.replay(getClass()))
+        .isEmpty();
   }
 }

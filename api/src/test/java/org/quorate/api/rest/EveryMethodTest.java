@@ -66,6 +66,7 @@ import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.testing.Seeds;
 
 /** Whatever a caller sends, he gets an answer or a reason, and a refusal changes nothing. */
 class EveryMethodTest {
@@ -103,7 +104,6 @@ class EveryMethodTest {
     HostCommands commands = argv -> "LoadState=loaded\n";
     NetworkFiles network = new NetworkFiles(host);
     Reload reload = new Reload(host, network, commands, Set::of, Duration.ZERO);
-    long seed = System.nanoTime();
     try (TestNode node =
         new TestNode(
             "node1",
@@ -144,8 +144,8 @@ class EveryMethodTest {
             new ClusterBulkMethods(
                 () -> new TreeMap<>(Map.of(new VmId(100), new NodeName("node1"))), request -> null),
             new ClusterMethods(new OneNode(), resources, new GuestConfigs(etcPve)))) {
-      assertThat(AnyCalls.defects(node.table, directory, seed, ROUNDS))
-          .as("seed " + seed)
+      assertThat(AnyCalls.defects(node.table, directory, Seeds.ofRun(), ROUNDS))
+          .as(Seeds.replay(getClass()))
           .isEmpty();
       assertThat(node.table.methods().size()).isGreaterThan(190);
     }

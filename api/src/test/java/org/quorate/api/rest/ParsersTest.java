@@ -7,10 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** Whatever arrives is understood or refused, never an accident. */
 class ParsersTest {

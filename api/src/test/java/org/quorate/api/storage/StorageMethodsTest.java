@@ -22,6 +22,7 @@ import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.Seeds;
 
 /** Storages as clients see them, on two nodes that share their definitions. */
 class StorageMethodsTest {
@@ -199,9 +200,8 @@ class StorageMethodsTest {
                 .filter(one -> one.path().startsWith("/nodes/{node}/storage"))
                 .filter(one -> !one.path().endsWith("/download-url"))
                 .toList();
-    long seed = System.nanoTime();
-    assertThat(AnyCalls.defects(new MethodTable(List.of(here)), dir, seed, 40))
-        .as("seed " + seed)
+    assertThat(AnyCalls.defects(new MethodTable(List.of(here)), dir, Seeds.ofRun(), 40))
+        .as(Seeds.replay(getClass()))
         .isEmpty();
   }
 }

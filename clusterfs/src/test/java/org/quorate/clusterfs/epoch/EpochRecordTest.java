@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.wire.RoundId;
 import org.quorate.model.InvalidInput;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 class EpochRecordTest {
   private static Era era(long number, boolean strong, int round, long start) {

@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Clock;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.View;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.Size;
 
 class FuseOperationsTest {
   private static final int LOOKUP = 1;

@@ -7,17 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.Size;
 
 /** Requests as bytes, by the numbers of docs/pmxcfs-protocol.md. */
 class RequestTest {
@@ -141,14 +140,12 @@ class RequestTest {
   }
 
   /** Short ones of any bytes; long ones mostly of text and NULs. */
-  @Provide
-  Arbitrary<byte[]> bodies() {
-    Arbitrary<Byte> texts =
-        Arbitraries.oneOf(
-            Arbitraries.of((byte) 0, (byte) 1, (byte) 2, (byte) '/', (byte) 'a', (byte) ':'),
-            Arbitraries.bytes());
-    return Arbitraries.oneOf(
-        Arbitraries.bytes().array(byte[].class).ofMaxSize(40),
-        texts.array(byte[].class).ofMinSize(250).ofMaxSize(700));
+  Generator<byte[]> bodies() {
+    Generator<Byte> texts =
+        Generators.oneOf(
+            Generators.of((byte) 0, (byte) 1, (byte) 2, (byte) '/', (byte) 'a', (byte) ':'),
+            Generators.bytes());
+    return Generators.oneOf(
+        Generators.byteArrays(Generators.bytes(), 0, 40), Generators.byteArrays(texts, 250, 700));
   }
 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.Size;
 
 /** A persistent map does what a HashMap does, and its past stays as it was. */
 class PersistentMapTest {

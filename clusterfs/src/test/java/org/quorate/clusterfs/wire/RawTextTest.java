@@ -3,9 +3,9 @@ package org.quorate.clusterfs.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** A name of any bytes keeps them. */
 class RawTextTest {

@@ -3,16 +3,16 @@ package org.quorate.clusterfs.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.Chars;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
-import net.jqwik.api.constraints.StringLength;
 import org.quorate.clusterfs.Digest;
 import org.quorate.clusterfs.log.LogEntry;
 import org.quorate.clusterfs.log.LogRing;
 import org.quorate.model.InvalidInput;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.Size;
 
 /** Any bytes are read or refused, with InvalidInput and nothing else; what is read writes back. */
 class WireFuzzTest {
@@ -78,7 +78,7 @@ class WireFuzzTest {
 
   @Property(tries = 200)
   void whatIsWrittenReadsBack(
-      @ForAll @StringLength(max = 20) @Chars({'a', '/', 'ü', '€'}) String path,
+      @ForAll("paths") String path,
       @ForAll @IntRange(max = 1 << 20) int offset,
       @ForAll @Size(max = 50) byte[] data,
       @ForAll boolean truncate) {
@@ -90,5 +90,9 @@ class WireFuzzTest {
     assertThat(TreeMessage.parse(unlock.subtype(), unlock.encode())).isEqualTo(unlock);
     UpdateEntry update = new UpdateEntry(1, -2, 3, 4, 5, 8, path, data);
     assertThat(UpdateEntry.parse(update.encode())).usingRecursiveComparison().isEqualTo(update);
+  }
+
+  Generator<String> paths() {
+    return Generators.strings("a/ü€", 0, 20);
   }
 }

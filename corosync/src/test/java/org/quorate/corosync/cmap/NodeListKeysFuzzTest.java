@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** Nothing in cmap's keys keeps the readable nodes from being read. */
 class NodeListKeysFuzzTest {

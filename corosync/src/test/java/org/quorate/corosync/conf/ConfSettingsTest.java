@@ -2,11 +2,14 @@ package org.quorate.corosync.conf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.CharRange;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** Any text tells what it can. */
 class ConfSettingsTest {
@@ -51,7 +54,7 @@ class ConfSettingsTest {
   }
 
   @Property(tries = 300)
-  void whatCorosyncTakesIsReadTheSame(@ForAll @CharRange(from = ' ', to = '~') String value) {
+  void whatCorosyncTakesIsReadTheSame(@ForAll("printableAscii") String value) {
     String text = "totem {\n  cluster_name: " + value + "\n}\n";
     String read = ConfSettings.of(text).section("totem").get("cluster_name").orElse("");
     try {
@@ -59,5 +62,11 @@ class ConfSettingsTest {
     } catch (InvalidInput refused) {
       assertThat(refused).hasMessageContaining("corosync.conf");
     }
+  }
+
+  Generator<String> printableAscii() {
+    String alphabet =
+        IntStream.rangeClosed(' ', '~').mapToObj(Character::toString).collect(Collectors.joining());
+    return Generators.strings(alphabet, 0, Generators.DEFAULT_MAX_SIZE);
   }
 }

@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.TreeMap;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** Whatever is in the file: it is read and written unchanged, or refused with a sentence. */
 class CorosyncConfFuzzTest {
@@ -62,9 +61,8 @@ class CorosyncConfFuzzTest {
     }
   }
 
-  @Provide
-  Arbitrary<String> files() {
-    return Arbitraries.of(
+  Generator<String> files() {
+    return Generators.of(
             "totem {",
             "nodelist {",
             "node {",
@@ -81,19 +79,15 @@ class CorosyncConfFuzzTest {
             "token: 7",
             "a: }",
             "\t x : y : z ")
-        .list()
-        .ofMaxSize(14)
+        .list(0, 14)
         .map(lines -> "totem {\n}\n" + String.join("\n", lines));
   }
 
-  @Provide
-  Arbitrary<String> damaged() {
-    Arbitrary<Integer> at = Arbitraries.integers().between(0, VALID.length() - 1);
+  Generator<String> damaged() {
+    Generator<Integer> at = Generators.integers(0, VALID.length() - 1);
     return at.flatMap(
         i ->
-            Arbitraries.strings()
-                .withChars("{}:#\n \t\r1a\u00e9")
-                .ofMaxLength(3)
+            Generators.strings("{}:#\n \t\r1a\u00e9", 0, 3)
                 .map(inserted -> VALID.substring(0, i) + inserted + VALID.substring(i + 1)));
   }
 }

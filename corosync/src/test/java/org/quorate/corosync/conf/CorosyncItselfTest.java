@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.testing.Seeds;
 
 /**
  * Whatever Corosync takes, Quorate reads, and finds this node's number in it; {@code corosync -t}
@@ -119,8 +120,7 @@ class CorosyncItselfTest {
 
   @Test
   void agreesWithQuorateOnWhatIsDamaged() throws Exception {
-    long seed = Long.getLong("quorate.seed", System.nanoTime());
-    Random random = new Random(seed);
+    Random random = new Random(Seeds.ofRun());
     String letters = "{}:# \n\t\ra1/.-\u00e4";
     int refused = 0;
     for (int i = 0; i < TRIES; i++) {
@@ -135,10 +135,12 @@ class CorosyncItselfTest {
       boolean corosync = corosyncTakes(file);
       refused += corosync ? 0 : 1;
       if (corosync) {
-        assertThat(quorateTakes(file)).as("-Dquorate.seed=" + seed + "\n" + file).isTrue();
+        assertThat(quorateTakes(file)).as(Seeds.replay(getClass()) + "\n" + file).isTrue();
       }
     }
-    assertThat(refused).as("files that Corosync refuses").isBetween(1, TRIES - 1);
+    assertThat(refused)
+        .as("files that Corosync refuses; %s", Seeds.replay(getClass()))
+        .isBetween(1, TRIES - 1);
   }
 
   private static boolean quorateTakes(String file) {

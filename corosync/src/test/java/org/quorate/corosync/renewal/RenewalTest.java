@@ -8,30 +8,28 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
+import org.junit.jupiter.api.Test;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.model.NodeName;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** A node comes back from repair; which corosync.conf does it take? */
 class RenewalTest {
   private static final int SELF = 5;
 
-  @Example
+  @Test
   void aNodeThatWasOffWhileAnotherWasRemovedTakesTheClustersConfiguration() {
     CorosyncConf now = conf(6, 1, 2, 3, 5);
     assertThat(judge(conf(5, 1, 2, 3, 4, 5), quorate(1, now, 1, 2, 3)))
         .isEqualTo(new Verdict.Take(now, name(1)));
   }
 
-  @Example
+  @Test
   void theNewestOfAMembershipCountsForTheOthersAreAboutToGetIt() {
     CorosyncConf six = conf(6, 1, 2, 3, 5);
     CorosyncConf seven = conf(7, 1, 2, 3, 5, 6);
@@ -39,13 +37,13 @@ class RenewalTest {
         .isEqualTo(new Verdict.Take(seven, name(2)));
   }
 
-  @Example
+  @Test
   void aNodeThatWasRemovedStaysOut() {
     assertThat(judge(conf(5, 1, 2, 3, 5), quorate(1, conf(6, 1, 2, 3), 1, 2, 3)))
         .isEqualTo(new Verdict.Removed(6, name(1)));
   }
 
-  @Example
+  @Test
   void aNodeWhoseNameAnotherHostHasNowStaysOut() {
     CorosyncConf replaced =
         CorosyncConf.parse(conf(7, 1, 2, 5).text().replace("nodeid: 5", "nodeid: 9"));
@@ -53,7 +51,7 @@ class RenewalTest {
         .isEqualTo(new Verdict.Removed(7, name(1)));
   }
 
-  @Example
+  @Test
   void aNewerConfigurationIsNeverGivenUpForAnOlderOne() {
     assertThat(judge(conf(8, 1, 2, 5), quorate(1, conf(7, 1, 2, 5), 1, 2)))
         .isEqualTo(new Verdict.Current());
@@ -62,14 +60,14 @@ class RenewalTest {
         .isEqualTo(new Verdict.Current());
   }
 
-  @Example
+  @Test
   void aNodeWithoutQuorumIsNotBelievedWhereOthersHaveIt() {
     CorosyncConf six = conf(6, 1, 2, 3, 5);
     assertThat(judge(conf(5, 1, 2, 3, 4, 5), alone(4, conf(9, 4, 5)), quorate(1, six, 1, 2, 3)))
         .isEqualTo(new Verdict.Take(six, name(1)));
   }
 
-  @Example
+  @Test
   void twoClustersThatBothHaveQuorumAreAnAdministratorsMatter() {
     Verdict verdict =
         judge(conf(5, 1, 2, 5), quorate(1, conf(7, 1, 5), 1), quorate(2, conf(6, 2, 5), 2));
@@ -78,7 +76,7 @@ class RenewalTest {
         .startsWith("node1 and node2 both have quorum and do not count each other");
   }
 
-  @Example
+  @Test
   void afterAPowerCutOfAllThoseWhoAreBehindMakeTheMajority() {
     CorosyncConf six = conf(6, 1, 2, 5);
     assertThat(judge(conf(5, 1, 2, 5), alone(1, six))).isEqualTo(new Verdict.Take(six, name(1)));
@@ -88,7 +86,7 @@ class RenewalTest {
     assertThat(judge(conf(5, 1, 5), alone(1, conf(6, 1)))).isInstanceOf(Verdict.Undecided.class);
   }
 
-  @Example
+  @Test
   void aWitnessMayStandByOthers() {
     String device = "provider: corosync_votequorum\n  device {\n    model: net\n    votes: 1\n  }";
     CorosyncConf six =
@@ -99,13 +97,13 @@ class RenewalTest {
         .isEqualTo(new Verdict.Take(six, name(1)));
   }
 
-  @Example
+  @Test
   void twoTextsOfOneVersionNeedQuorum() {
     assertThat(judge(conf(5, 1, 2, 5), alone(1, conf(6, 1, 2, 5)), alone(2, conf(6, 2, 5))))
         .isInstanceOf(Verdict.Undecided.class);
   }
 
-  @Example
+  @Test
   void anotherClustersWordCountsForNothing() {
     CorosyncConf foreign =
         CorosyncConf.parse(conf(9, 1, 2, 5).text().replace("name: demo", "name: prod"));
@@ -130,21 +128,18 @@ class RenewalTest {
     }
   }
 
-  @Provide
-  Arbitrary<List<NodeReport>> reports() {
-    Arbitrary<Integer[]> nodes =
-        Arbitraries.integers().between(1, 6).set().ofMinSize(1).map(s -> s.toArray(Integer[]::new));
-    return Combinators.combine(
-            Arbitraries.integers().between(1, 4),
-            Arbitraries.integers().between(3, 7),
-            nodes,
-            Arbitraries.integers().between(1, 6).set(),
-            Arbitraries.of(true, false))
-        .as(
-            (node, version, listed, members, quorate) ->
-                new NodeReport(name(node), node, quorate, members, conf(version, listed)))
-        .list()
-        .ofMaxSize(4);
+  Generator<List<NodeReport>> reports() {
+    Generator<Integer> nodes = Generators.integers(1, 6);
+    Generator<NodeReport> reports =
+        choices -> {
+          int node = Generators.integers(1, 4).next(choices);
+          int version = Generators.integers(3, 7).next(choices);
+          Integer[] listed = nodes.set(1, 6).next(choices).toArray(Integer[]::new);
+          Set<Integer> members = nodes.set(0, 6).next(choices);
+          boolean quorate = Generators.booleans().next(choices);
+          return new NodeReport(name(node), node, quorate, members, conf(version, listed));
+        };
+    return reports.list(0, 4);
   }
 
   private static Verdict judge(CorosyncConf own, NodeReport... reports) {

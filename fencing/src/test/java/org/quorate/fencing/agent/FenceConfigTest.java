@@ -3,13 +3,12 @@ package org.quorate.fencing.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.NodeName;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** fence.cfg as administrators write it, well and badly. */
 class FenceConfigTest {
@@ -134,11 +133,10 @@ class FenceConfigTest {
     config.switches().values().forEach(switches -> assertThat(switches).isNotEmpty());
   }
 
-  @Provide
-  Arbitrary<String> files() {
-    Arbitrary<String> words =
-        Arbitraries.oneOf(
-            Arbitraries.of(
+  Generator<String> files() {
+    Generator<String> words =
+        Generators.oneOf(
+            Generators.of(
                 "device",
                 "connect",
                 "a",
@@ -155,13 +153,11 @@ class FenceConfigTest {
                 "=",
                 ":",
                 "b:99999"),
-            Arbitraries.strings().ofMaxLength(6));
+            Generators.strings(0, 6));
     return words
-        .list()
-        .ofMaxSize(8)
+        .list(0, 8)
         .map(list -> String.join(" ", list))
-        .list()
-        .ofMaxSize(12)
+        .list(0, 12)
         .map(lines -> String.join("\n", lines));
   }
 }

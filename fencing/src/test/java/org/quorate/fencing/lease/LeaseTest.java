@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.fencing.lease.WatchdogUse.Duty;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** Nobody acts in a node's place before that node surely acts no more. */
 class LeaseTest {

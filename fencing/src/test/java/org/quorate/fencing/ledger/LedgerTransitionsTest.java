@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** Random lives of a ledger: only the documented transitions, only complete proofs. */
 class LedgerTransitionsTest {

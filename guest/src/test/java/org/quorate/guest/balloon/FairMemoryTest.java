@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.balloon.FairMemory.Guest;
 import org.quorate.model.VmId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.Size;
 
 /** A host of 100 GiB that is to be used to 80 percent. */
 class FairMemoryTest {

@@ -8,12 +8,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +16,10 @@ import org.quorate.guest.bulk.Turns.Input.Look;
 import org.quorate.guest.config.Startup;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** Who begins when, as a node's guests are started or shut down together. */
 class TurnsTest {
@@ -109,14 +107,12 @@ class TurnsTest {
     }
   }
 
-  @Provide
-  Arbitrary<SortedMap<VmId, Startup>> anyGuests() {
-    Arbitrary<String> order = Arbitraries.of("", "order=1", "order=2", "order=7");
-    Arbitrary<String> up = Arbitraries.of("", "up=1", "up=60");
-    return Combinators.combine(order, up)
-        .as((a, b) -> a.isEmpty() || b.isEmpty() ? a + b : a + "," + b)
-        .list()
-        .ofMaxSize(8)
+  Generator<SortedMap<VmId, Startup>> anyGuests() {
+    Generator<String> order = Generators.of("", "order=1", "order=2", "order=7");
+    Generator<String> up = Generators.of("", "up=1", "up=60");
+    return order
+        .flatMap(a -> up.map(b -> a.isEmpty() || b.isEmpty() ? a + b : a + "," + b))
+        .list(0, 8)
         .map(texts -> guests(texts.toArray(String[]::new)));
   }
 
@@ -149,9 +145,8 @@ class TurnsTest {
         .containsExactlyInAnyOrderElementsOf(guests.keySet().stream().map(VmId::value).toList());
   }
 
-  @Provide
-  Arbitrary<Integer> workers() {
-    return Arbitraries.integers().between(1, 5);
+  Generator<Integer> workers() {
+    return Generators.integers(1, 5);
   }
 
   @Test

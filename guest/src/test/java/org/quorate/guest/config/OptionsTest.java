@@ -7,11 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +16,10 @@ import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** The values of options: what is understood, and what is refused with a sentence. */
 class OptionsTest {
@@ -221,17 +220,15 @@ class OptionsTest {
     }
   }
 
-  @Provide
-  Arbitrary<String> keys() {
-    return Arbitraries.of(
+  Generator<String> keys() {
+    return Generators.of(
         "scsi0", "net0", "memory", "cpu", "args", "boot", "smbios1", "machine", "name", "cores",
         "kvm");
   }
 
-  @Provide
-  Arbitrary<String> texts() {
-    Arbitrary<String> parts =
-        Arbitraries.of(
+  Generator<String> texts() {
+    Generator<String> parts =
+        Generators.of(
                 "local:8",
                 "local:1/vm-1-disk-0.raw",
                 "virtio",
@@ -250,9 +247,8 @@ class OptionsTest {
                 "none",
                 "media=cdrom",
                 " ")
-            .list()
-            .ofMaxSize(4)
+            .list(0, 4)
             .map(list -> String.join(",", list));
-    return Arbitraries.oneOf(List.of(parts, Arbitraries.strings()));
+    return Generators.oneOf(parts, Generators.strings());
   }
 }

@@ -8,15 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.LineNotice;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** Configuration files are served as far as they can be read, and written back without loss. */
 class VmConfigTest {
@@ -182,9 +181,8 @@ class VmConfigTest {
     assertThat(parse(config.withDescription(notes).text()).description()).isEqualTo(notes);
   }
 
-  @Provide
-  Arbitrary<List<String>> lines() {
-    return Arbitraries.of(
+  Generator<List<String>> lines() {
+    return Generators.of(
             "",
             " ",
             "#c",
@@ -202,7 +200,6 @@ class VmConfigTest {
             "n: ü",
             "[special:x]",
             "a: 1\r")
-        .list()
-        .ofMaxSize(12);
+        .list(0, 12);
   }
 }

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.diskmove.Switchover.Outcome;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.Size;
 
 /** A guest writes while its disk moves, daemons die, quorum goes, and the mirror breaks. */
 class SwitchoverTest {

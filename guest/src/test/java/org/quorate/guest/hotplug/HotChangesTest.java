@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.config.Throttle;
 import org.quorate.guest.config.VmOption;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.VolumeId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** What a running guest takes at once, and what waits for its next start. */
 class HotChangesTest {

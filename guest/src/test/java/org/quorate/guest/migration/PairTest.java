@@ -3,12 +3,15 @@ package org.quorate.guest.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.quorate.guest.migration.Incoming.Qemu;
+import org.quorate.testing.Seeds;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.Size;
 
 /**
  * Both sides of a migration in a world of faults: daemons die at any step, calls and answers get
@@ -502,8 +505,8 @@ class PairTest {
     }
   }
 
-  private static int settled;
-  private static int moved;
+  private int settled;
+  private int moved;
 
   @Property(tries = 20_000)
   void neverBothAndInTheEndOne(@ForAll @Size(max = 40) List<Fault> faults) {
@@ -637,9 +640,11 @@ class PairTest {
     assertThat(world.fileThere).isFalse();
   }
 
-  @net.jqwik.api.lifecycle.AfterContainer
-  static void theWorldsWereNotAllTheSame() {
-    assertThat(settled).isGreaterThan(1_000);
-    assertThat(moved).isBetween(100, settled - 100);
+  @AfterEach
+  void thePropertyReachedBothOutcomes(TestInfo test) {
+    if (test.getTestMethod().orElseThrow().isAnnotationPresent(Property.class)) {
+      assertThat(settled).as(Seeds.replay(getClass())).isGreaterThan(1_000);
+      assertThat(moved).as(Seeds.replay(getClass())).isBetween(100, settled - 100);
+    }
   }
 }

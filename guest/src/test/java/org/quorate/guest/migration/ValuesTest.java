@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.Size;
 
 /** What is told about a migration and what it is told. */
 class ValuesTest {

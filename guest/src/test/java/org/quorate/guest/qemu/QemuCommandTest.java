@@ -18,17 +18,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.DiskFormat;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /**
  * Saved configurations and the command lines they give. Each file in {@code golden} holds a
@@ -314,9 +313,8 @@ class QemuCommandTest {
     }
   }
 
-  @Provide
-  Arbitrary<List<String>> configs() {
-    return Arbitraries.of(
+  Generator<List<String>> configs() {
+    return Generators.of(
             "memory: 64",
             "memory: x",
             "cores: 4",
@@ -347,8 +345,7 @@ class QemuCommandTest {
             "smbios1: uuid=x",
             "virtio0: local:8",
             "startdate: 2020,x=y")
-        .list()
-        .ofMaxSize(8)
+        .list(0, 8)
         .map(lines -> lines.stream().distinct().toList());
   }
 

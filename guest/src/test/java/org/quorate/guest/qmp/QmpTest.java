@@ -14,17 +14,15 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 import tools.jackson.databind.JsonNode;
 
 /** A QMP conversation with a scripted QEMU. */
@@ -148,10 +146,9 @@ class QmpTest {
     }
   }
 
-  @Provide
-  Arbitrary<String> texts() {
-    Arbitrary<String> parts =
-        Arbitraries.of(
+  Generator<String> texts() {
+    Generator<String> parts =
+        Generators.of(
                 "{",
                 "}",
                 "[",
@@ -169,9 +166,8 @@ class QmpTest {
                 "null",
                 "99999999999999999999",
                 "1e999999")
-            .list()
-            .ofMaxSize(12)
+            .list(0, 12)
             .map(list -> String.join("", list));
-    return Arbitraries.oneOf(List.of(parts, Arbitraries.strings()));
+    return Generators.oneOf(parts, Generators.strings());
   }
 }

@@ -2,8 +2,8 @@ package org.quorate.guest.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.Seeds;
 
 /**
  * Whatever is lost and whenever, a replica shows one whole moment over all disks, and a round after
@@ -15,7 +15,7 @@ class WholeMomentsTest {
 
   @Test
   void aReplicaIsAlwaysOneWholeMoment() {
-    long first = new Random().nextLong();
+    long first = Seeds.ofRun();
     int whole = 0;
     int resumed = 0;
     for (long seed = first; seed < first + RUNS; seed++) {
@@ -29,14 +29,15 @@ class WholeMomentsTest {
         world.round();
         world.requireUpToDate();
       } catch (AssertionError | RuntimeException wrong) {
-        throw new AssertionError("seed " + seed + "\n" + world.story(), wrong);
+        throw new AssertionError(
+            "seed " + seed + "; " + Seeds.replay(getClass()) + "\n" + world.story(), wrong);
       }
       whole += world.wholeRounds();
       resumed += world.resumedRounds();
     }
     // The run is worth nothing when it never came to what it is about.
-    assertThat(whole).isGreaterThan(RUNS);
-    assertThat(resumed).isGreaterThan(RUNS / 10);
+    assertThat(whole).as(Seeds.replay(getClass())).isGreaterThan(RUNS);
+    assertThat(resumed).as(Seeds.replay(getClass())).isGreaterThan(RUNS / 10);
   }
 
   @Test

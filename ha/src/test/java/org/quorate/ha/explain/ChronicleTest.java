@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.ha.situation.Cluster.vm;
 
 import java.nio.charset.StandardCharsets;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.files.ChronicleJson;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** What is remembered about services, and for how long. */
 class ChronicleTest {

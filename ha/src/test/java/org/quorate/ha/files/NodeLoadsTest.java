@@ -11,8 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +21,8 @@ import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /**
  * What nodes publish and guests' configurations say becomes loads; what is not known is left out.

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 import org.quorate.ha.order.StartWait;
 import org.quorate.ha.probe.HealthMemory;
 import org.quorate.ha.probe.ShownHealth;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** What nodes show of waiting starts and of their guests' health, as the others read it. */
 class ShownValuesTest {
@@ -28,14 +28,14 @@ class ShownValuesTest {
         WEB, "web", new TreeSet<>(Set.of(DB)), new Probe.Agent(), 1_790_000_000_000L, untilMs);
   }
 
-  @Example
+  @Test
   void waitingStartsAreReadAsTheyWereShown() {
     List<StartWait> waits =
         List.of(wait(OptionalLong.of(1_790_000_300_000L)), wait(OptionalLong.empty()));
     assertThat(WaitsJson.parse(bytes(WaitsJson.text(waits)))).isEqualTo(waits);
   }
 
-  @Example
+  @Test
   void moreThanFitIsLeftOut() {
     List<StartWait> many = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
@@ -46,7 +46,7 @@ class ShownValuesTest {
     assertThat(WaitsJson.parse(bytes(text))).hasSizeBetween(100, 999);
   }
 
-  @Example
+  @Test
   void theNextLookAndTheLastFailureAreRead() {
     HealthMemory memory = HealthMemory.of(Map.of(DB, new Probe.Agent()), List.of(), 0);
     assertThat(HealthJson.parse(bytes(HealthJson.text(memory, Map.of(), 0, 0))).guests())

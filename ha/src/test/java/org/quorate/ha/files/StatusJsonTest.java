@@ -3,11 +3,6 @@ package org.quorate.ha.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
@@ -16,6 +11,10 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** manager_status and lrm_status are read and written without loss, whoever wrote them. */
 class StatusJsonTest {
@@ -76,20 +75,15 @@ class StatusJsonTest {
   }
 
   /** Good texts with a stretch replaced by something else. */
-  @Provide
-  Arbitrary<String> texts() {
-    Arbitrary<String> other =
-        Arbitraries.oneOf(
-            Arbitraries.of("null", "[]", "{}", "1e99", "\"x\"", "{\"a\":", ",", "0"),
-            Arbitraries.strings().ofMaxLength(5));
-    return net.jqwik.api.Combinators.combine(
-            Arbitraries.integers().between(0, MANAGER.length()),
-            Arbitraries.integers().between(0, 20),
-            other)
-        .as(
-            (at, length, text) ->
-                MANAGER.substring(0, at)
-                    + text
-                    + MANAGER.substring(Math.min(MANAGER.length(), at + length)));
+  Generator<String> texts() {
+    Generator<String> other =
+        Generators.oneOf(
+            Generators.of("null", "[]", "{}", "1e99", "\"x\"", "{\"a\":", ",", "0"),
+            Generators.strings(0, 5));
+    return choices -> {
+      int at = Generators.integers(0, MANAGER.length()).next(choices);
+      int end = Math.min(MANAGER.length(), at + Generators.integers(0, 20).next(choices));
+      return MANAGER.substring(0, at) + other.next(choices) + MANAGER.substring(end);
+    };
   }
 }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.ha.situation.Cluster.vm;
 
 import java.util.Map;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.situation.Cluster;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.InvalidInput;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** How many nodes may be lost, and what is said to who would make it fewer. */
 class CapacityTest {

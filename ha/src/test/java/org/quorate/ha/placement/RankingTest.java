@@ -10,10 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.Occupancy;
@@ -22,6 +18,10 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.Size;
 
 /** What is said about the nodes agrees with what is chosen. */
 class RankingTest {
@@ -29,8 +29,8 @@ class RankingTest {
 
   @Property(tries = 1000)
   void theChosenNodeIsOneThatIsCalledEligible(
-      @ForAll @Size(5) List<@IntRange(min = 1, max = NODES) Integer> places,
-      @ForAll @Size(NODES) List<@IntRange(min = 0, max = 2) Integer> priorities,
+      @ForAll @Size(min = 5, max = 5) List<@IntRange(min = 1, max = NODES) Integer> places,
+      @ForAll @Size(min = NODES, max = NODES) List<@IntRange(min = 0, max = 2) Integer> priorities,
       @ForAll Set<@IntRange(min = 1, max = NODES) Integer> away,
       @ForAll boolean strict,
       @ForAll boolean together,

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.TransitionTable;
 import org.quorate.ha.probe.HealthReading.Limits;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** Random wards make every change of the table in {@link Health}, and no other. */
 class HealthTransitionsTest {

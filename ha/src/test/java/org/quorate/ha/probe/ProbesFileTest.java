@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.OptionalInt;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** {@code quorate-probes.cfg}: a bad section has no effect and harms no other. */
 class ProbesFileTest {
@@ -131,11 +130,10 @@ class ProbesFileTest {
     }
   }
 
-  @Provide
-  Arbitrary<String> texts() {
-    Arbitrary<String> pieces =
-        Arbitraries.oneOf(
-            Arbitraries.of(
+  Generator<String> texts() {
+    Generator<String> pieces =
+        Generators.oneOf(
+            Generators.of(
                 "probe: vm:100\n",
                 "probe: 100\n",
                 "probe: ct:7\n",
@@ -151,7 +149,7 @@ class ProbesFileTest {
                 "\n",
                 "# x\n",
                 "\t"),
-            Arbitraries.strings().ofMaxLength(8));
-    return pieces.list().ofMaxSize(20).map(list -> String.join("", list));
+            Generators.strings(0, 8));
+    return pieces.list(0, 20).map(list -> String.join("", list));
   }
 }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.fencing.lease.Lease;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.PropertyString;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** As fast as the cluster allows, and never faster. */
 class ProfileChoiceTest {

@@ -5,16 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** Groups of clusters that were set up before there were rules. */
 class LegacyGroupsTest {
@@ -113,10 +112,9 @@ class LegacyGroupsTest {
     new LegacyGroups(read.groups(), Map.of(WEB, "a1")).migrated(RulesFile.empty());
   }
 
-  @Provide
-  Arbitrary<String> texts() {
-    Arbitrary<String> lines =
-        Arbitraries.of(
+  Generator<String> texts() {
+    Generator<String> lines =
+        Generators.of(
             "",
             "group: a1",
             "group: b",
@@ -127,7 +125,7 @@ class LegacyGroupsTest {
             "\tnofailback",
             "\tcomment c",
             "#");
-    return Arbitraries.oneOf(
-        Arbitraries.strings(), lines.list().ofMaxSize(10).map(all -> String.join("\n", all)));
+    return Generators.oneOf(
+        Generators.strings(), lines.list(0, 10).map(all -> String.join("\n", all)));
   }
 }

@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** {@code rules.cfg}: a bad section has no effect and harms no other, and nothing is lost. */
 class RulesFileTest {
@@ -168,10 +167,9 @@ class RulesFileTest {
     assertThat(RulesFile.parse(file.with(rule).text()).rule(rule.id())).contains(rule);
   }
 
-  @Provide
-  Arbitrary<String> texts() {
-    Arbitrary<String> lines =
-        Arbitraries.of(
+  Generator<String> texts() {
+    Generator<String> lines =
+        Generators.of(
             "",
             "node-affinity: a1",
             "resource-affinity: b1",
@@ -192,35 +190,33 @@ class RulesFileTest {
             "\tdisable",
             "# comment",
             "\tunknown key");
-    return Arbitraries.oneOf(
-        Arbitraries.strings(), lines.list().ofMaxSize(14).map(all -> String.join("\n", all)));
+    return Generators.oneOf(
+        Generators.strings(), lines.list(0, 14).map(all -> String.join("\n", all)));
   }
 
-  @Provide
-  Arbitrary<Rule> rules() {
-    Arbitrary<String> ids = Arbitraries.of("a1", "b1", "Web_2-x");
-    Arbitrary<List<ServiceId>> resources =
-        Arbitraries.of("vm:100", "vm:1000", "ct:101", "vm:101")
-            .map(ServiceId::parse)
-            .list()
-            .ofMinSize(1)
-            .ofMaxSize(4);
-    Arbitrary<String> nodes = Arbitraries.of("node1", "node1:1,node2", "a:3,b:999999999,c-d");
-    Arbitrary<Boolean> flags = Arbitraries.of(true, false);
-    Arbitrary<Rule> onNodes =
-        Combinators.combine(ids, resources, nodes, flags, flags)
-            .as(
-                (id, about, where, strict, disabled) ->
-                    new NodeAffinityRule(
-                        id,
-                        new java.util.TreeSet<>(about),
-                        Lists.nodes(where),
-                        strict,
-                        disabled,
-                        disabled ? "not now" : null));
-    Arbitrary<Rule> amongThemselves =
-        Combinators.combine(ids, resources, Arbitraries.of(Affinity.values()))
-            .as(ResourceAffinityRule::of);
-    return Arbitraries.oneOf(onNodes, amongThemselves);
+  Generator<Rule> rules() {
+    Generator<String> ids = Generators.of("a1", "b1", "Web_2-x");
+    Generator<List<ServiceId>> resources =
+        Generators.of("vm:100", "vm:1000", "ct:101", "vm:101").map(ServiceId::parse).list(1, 4);
+    Generator<String> nodes = Generators.of("node1", "node1:1,node2", "a:3,b:999999999,c-d");
+    Generator<Boolean> flags = Generators.booleans();
+    Generator<Rule> onNodes =
+        choices -> {
+          boolean disabled = flags.next(choices);
+          return new NodeAffinityRule(
+              ids.next(choices),
+              new TreeSet<>(resources.next(choices)),
+              Lists.nodes(nodes.next(choices)),
+              flags.next(choices),
+              disabled,
+              disabled ? "not now" : null);
+        };
+    Generator<Rule> amongThemselves =
+        choices ->
+            ResourceAffinityRule.of(
+                ids.next(choices),
+                resources.next(choices),
+                Generators.of(Affinity.values()).next(choices));
+    return Generators.oneOf(onNodes, amongThemselves);
   }
 }

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.DoubleRange;
-import net.jqwik.api.constraints.Size;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** The arithmetic, on clusters small enough to follow by hand. */
 class ScoresTest {
@@ -108,7 +108,7 @@ class ScoresTest {
 
   @Property(tries = 200)
   void scoresLieBetweenNothingAndOneAndImbalanceIsNotNegative(
-      @ForAll @Size(min = 1, max = 12) List<@DoubleRange(min = 0, max = 64) Double> cpus) {
+      @ForAll("cpuLoads") List<Double> cpus) {
     nodes.clear();
     for (int i = 0; i < cpus.size(); i++) {
       nodes.put(
@@ -124,5 +124,9 @@ class ScoresTest {
                 assertThat(score).isBetween(0.0, 1.0);
               }
             });
+  }
+
+  Generator<List<Double>> cpuLoads() {
+    return Generators.doubles(0, 64).list(1, 12);
   }
 }

@@ -10,8 +10,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.status.ServiceRecord;
@@ -19,6 +17,8 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** The manager's model of load sees each change of a service at once. */
 class UsageTest {

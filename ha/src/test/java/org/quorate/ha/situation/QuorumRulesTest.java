@@ -6,11 +6,11 @@ import static org.quorate.ha.situation.Cluster.nodes;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.NodeName;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
 
 /** Who goes on when nodes are lost, by the examples of votequorum(5) and corosync-qdevice(8). */
 class QuorumRulesTest {

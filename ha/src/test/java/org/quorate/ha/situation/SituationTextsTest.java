@@ -5,9 +5,9 @@ import static org.quorate.ha.situation.Cluster.node;
 
 import java.util.List;
 import java.util.Set;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** The files of a cluster, read for what decides where guests can run. */
 class SituationTextsTest {

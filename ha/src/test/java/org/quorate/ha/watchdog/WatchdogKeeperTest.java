@@ -12,8 +12,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +20,8 @@ import org.quorate.fencing.lease.Lease;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.fencing.watchdog.Watchdog;
 import org.quorate.testing.Patience;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** The watchdog is fed as long as all who rely on it hold their leases, and not a moment longer. */
 class WatchdogKeeperTest {

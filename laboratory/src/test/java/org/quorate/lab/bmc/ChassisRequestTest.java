@@ -3,10 +3,10 @@ package org.quorate.lab.bmc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.lab.plan.LabNode;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 class ChassisRequestTest {
   @Test

@@ -2,9 +2,9 @@ package org.quorate.lab.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 class BeatTest {
   @Test

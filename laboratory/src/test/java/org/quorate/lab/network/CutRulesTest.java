@@ -3,11 +3,11 @@ package org.quorate.lab.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 class CutRulesTest {
   private static final Cut BOTH = new Cut(new LabNode(1), Network.LINK0, false);

@@ -3,15 +3,15 @@ package org.quorate.lab.watchdog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import org.quorate.lab.watchdog.WatchdogTimer.Armed;
 import org.quorate.lab.watchdog.WatchdogTimer.Disarmed;
 import org.quorate.lab.watchdog.WatchdogTimer.Expired;
 import org.quorate.lab.watchdog.WatchdogTimer.Sample;
 import org.quorate.lab.watchdog.WatchdogTimer.State;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.IntRange;
+import org.quorate.testing.property.Property;
 
 class WatchdogTimerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -9,19 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Assume;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
+import org.junit.jupiter.api.Test;
+import org.quorate.testing.property.Discard;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** Configuration files as editors and shells save them. */
 class FileTextTest {
   private static final String TEXT = "memory: 64\n#Büro €\nname: shop\n";
 
-  @Example
+  @Test
   void marksAndLineEndsOfWindowsAreNoPartOfTheText() {
     String windows = "\ufeff" + TEXT.replace("\n", "\r\n");
     for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
@@ -38,7 +37,7 @@ class FileTextTest {
     assertThat(FileText.of("a: 1\r\r\n\r\nb: 2".getBytes(UTF_8)).text()).isEqualTo("a: 1\n\nb: 2");
   }
 
-  @Example
+  @Test
   void utf16WithoutMarkIsKnownByItsNulBytesAndNamed() {
     for (Charset charset : List.of(UTF_16LE, UTF_16BE)) {
       FileText file = FileText.of(TEXT.getBytes(charset));
@@ -51,7 +50,7 @@ class FileTextTest {
     assertThat(FileText.of("\0\0\0a: 1\n".getBytes(UTF_8)).text()).isEqualTo("\0\0\0a: 1\n");
   }
 
-  @Example
+  @Test
   void aLineThatIsNotUtf8IsReadAsWindows1252AndNamed() {
     byte[] file = bytes("#B\u00fcro \u0080\n#\u00c3\u00bc\n\u0081 \u009d\n");
     FileText read = FileText.of(file);
@@ -63,7 +62,7 @@ class FileTextTest {
     assertThat(read.bytes("new\n" + read.text())).isEqualTo(bytes("new\n" + latin1(file)));
   }
 
-  @Example
+  @Test
   void aNewLineIsEncodedAsTheFileIsWhenItReadsBackTheSame() {
     FileText file = FileText.of(bytes("#B\u00fcro\n"));
     assertThat(file.bytes("#Büro\n#Tür €\n")).isEqualTo(bytes("#B\u00fcro\n#T\u00fcr \u0080\n"));
@@ -71,7 +70,7 @@ class FileTextTest {
     assertThat(FileText.of(file.bytes("#Büro\n#東京\n")).text()).isEqualTo("#Büro\n#東京\n");
   }
 
-  @Example
+  @Test
   void whatWasAppendedInAnotherEncodingIsReadToo() throws Exception {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     file.write("\ufeffmemory: 64\r\n上海\r\n".getBytes(UTF_16LE));
@@ -96,7 +95,7 @@ class FileTextTest {
   void aChangedTextIsReadAsItWasWritten(
       @ForAll("files") byte[] file, @ForAll("lines") String added, @ForAll int place) {
     FileText read = FileText.of(file);
-    Assume.that(read.text().indexOf('\0') < 0);
+    Discard.unless(read.text().indexOf('\0') < 0);
     String[] lines = read.text().split("\n", -1);
     lines[Math.floorMod(place, lines.length)] = added;
     String changed = String.join("\n", lines);
@@ -104,27 +103,24 @@ class FileTextTest {
   }
 
   /** Lines in any encoding, one after the other, and arbitrary bytes. */
-  @Provide
-  Arbitrary<byte[]> files() {
-    Arbitrary<String> parts =
-        Arbitraries.of("", "\ufeff", "a: 1", "[x]", "#ü", "€", "\n", "\n", "\r\n", "\t", "上", "\0")
-            .list()
-            .ofMaxSize(12)
+  Generator<byte[]> files() {
+    Generator<String> parts =
+        Generators.of("", "\ufeff", "a: 1", "[x]", "#ü", "€", "\n", "\n", "\r\n", "\t", "上", "\0")
+            .list(0, 12)
             .map(list -> String.join("", list));
-    Arbitrary<byte[]> whole =
+    Generator<byte[]> whole =
         parts.flatMap(
             text ->
-                Arbitraries.of(UTF_8, UTF_16LE, UTF_16BE, Charset.forName("windows-1252"))
+                Generators.of(UTF_8, UTF_16LE, UTF_16BE, Charset.forName("windows-1252"))
                     .map(text::getBytes));
-    return Arbitraries.oneOf(
+    return Generators.oneOf(
         whole,
-        whole.list().ofMaxSize(3).map(FileTextTest::joined),
-        Arbitraries.bytes().array(byte[].class).ofMaxSize(40));
+        whole.list(0, 3).map(FileTextTest::joined),
+        Generators.byteArrays(Generators.bytes(), 0, 40));
   }
 
-  @Provide
-  Arbitrary<String> lines() {
-    return Arbitraries.of("", "cores: 2", "#größer", "#上海", "#Ã¼", "\tpath /x");
+  Generator<String> lines() {
+    return Generators.of("", "cores: 2", "#größer", "#上海", "#Ã¼", "\tpath /x");
   }
 
   private static byte[] joined(List<byte[]> parts) {

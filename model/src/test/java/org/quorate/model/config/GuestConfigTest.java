@@ -2,13 +2,13 @@ package org.quorate.model.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** What a guest's configuration says to those who do not run it. */
 class GuestConfigTest {
-  @Example
+  @Test
   void aSnapshotsSettingsAreNotTheGuests() {
     GuestConfig config =
         GuestConfig.parse(
@@ -18,7 +18,7 @@ class GuestConfigTest {
     assertThat(config.settings()).containsOnlyKeys("cores", "sockets", "memory");
   }
 
-  @Example
+  @Test
   void whatIsNotSaidIsTheDefault() {
     GuestConfig config = GuestConfig.parse("");
     assertThat(config.vmCores()).isEqualTo(1);

@@ -3,16 +3,14 @@ package org.quorate.model.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** Property strings keep order, unknown keys and spelling. */
 class PropertyStringTest {
@@ -91,23 +89,19 @@ class PropertyStringTest {
     assertThat(again.get(key)).contains(value);
   }
 
-  @Provide
-  Arbitrary<String> texts() {
-    Arbitrary<String> structured =
-        Arbitraries.of("a=1", "b=x y", "v:w/z", "=", "k=q", "c=", " d = 4 ", "", "/p=q", "e==")
-            .list()
-            .ofMaxSize(6)
+  Generator<String> texts() {
+    Generator<String> structured =
+        Generators.of("a=1", "b=x y", "v:w/z", "=", "k=q", "c=", " d = 4 ", "", "/p=q", "e==")
+            .list(0, 6)
             .map(parts -> String.join(",", parts));
-    return Arbitraries.oneOf(List.of(structured, Arbitraries.strings()));
+    return Generators.oneOf(structured, Generators.strings());
   }
 
-  @Provide
-  Arbitrary<String> keys() {
-    return Arbitraries.of("k", "a", "size", "c");
+  Generator<String> keys() {
+    return Generators.of("k", "a", "size", "c");
   }
 
-  @Provide
-  Arbitrary<String> words() {
-    return Arbitraries.of("1", "a=b", "local:100/x.raw", "=", "x y");
+  Generator<String> words() {
+    return Generators.of("1", "a=b", "local:100/x.raw", "=", "x y");
   }
 }

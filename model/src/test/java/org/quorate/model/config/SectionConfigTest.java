@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** Section files are served as far as they can be read, and written back without loss. */
 class SectionConfigTest {
@@ -127,9 +126,8 @@ class SectionConfigTest {
     assertThat(read.without("777").section("777")).isEmpty();
   }
 
-  @Provide
-  Arbitrary<List<String>> lines() {
-    return Arbitraries.of(
+  Generator<List<String>> lines() {
+    return Generators.of(
             "",
             " ",
             "# c",
@@ -145,13 +143,11 @@ class SectionConfigTest {
             "k: ",
             "\r",
             "\t=")
-        .list()
-        .ofMaxSize(12);
+        .list(0, 12);
   }
 
-  @Provide
-  Arbitrary<String> values() {
-    return Arbitraries.strings()
+  Generator<String> values() {
+    return Generators.strings()
         .filter(
             s ->
                 !s.isEmpty()

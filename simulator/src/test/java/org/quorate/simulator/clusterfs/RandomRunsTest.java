@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.Seeds;
 
 /** No seed breaks a promise, and after healing every host has the same tree and can change it. */
 class RandomRunsTest {
@@ -15,7 +16,11 @@ class RandomRunsTest {
   @Test
   void aThousandSeeds() {
     List<Run.Report> reports =
-        LongStream.rangeClosed(1, SEEDS).parallel().mapToObj(Run::of).toList();
+        LongStream.range(0, SEEDS)
+            .map(i -> Seeds.ofRun() + i)
+            .parallel()
+            .mapToObj(Run::of)
+            .toList();
 
     Map<String, Long> checks = new TreeMap<>();
     Map<String, Long> faults = new TreeMap<>();
@@ -38,8 +43,10 @@ class RandomRunsTest {
                 .findFirst()
                 .map(Run.Report::replay))
         .isEmpty();
-    assertThat(checks).hasSize(8);
-    assertThat(checks.values()).allSatisfy(count -> assertThat(count).isPositive());
-    assertThat(faults).hasSize(12);
+    assertThat(checks).as(Seeds.replay(getClass())).hasSize(8);
+    assertThat(checks.values())
+        .as(Seeds.replay(getClass()))
+        .allSatisfy(count -> assertThat(count).isPositive());
+    assertThat(faults).as(Seeds.replay(getClass())).hasSize(12);
   }
 }

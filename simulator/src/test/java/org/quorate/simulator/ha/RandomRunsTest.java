@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.quorate.testing.Seeds;
 
 /** No seed breaks a promise. A failure prints the seed's command and the end of its story. */
 class RandomRunsTest {
@@ -17,7 +18,11 @@ class RandomRunsTest {
   @Test
   void twoThousandSeeds() {
     List<Run.Report> reports =
-        LongStream.rangeClosed(1, SEEDS).parallel().mapToObj(Run::of).toList();
+        LongStream.range(0, SEEDS)
+            .map(i -> Seeds.ofRun() + i)
+            .parallel()
+            .mapToObj(Run::of)
+            .toList();
 
     Map<String, Long> checks = new TreeMap<>();
     Map<String, Long> faults = new TreeMap<>();
@@ -35,9 +40,11 @@ class RandomRunsTest {
         .filter(report -> report.violation().isPresent())
         .findFirst()
         .ifPresent(RandomRunsTest::fail);
-    assertThat(checks).hasSize(INVARIANTS);
-    assertThat(checks.values()).allSatisfy(count -> assertThat(count).isPositive());
-    assertThat(faults).hasSize(KINDS_OF_FAULTS);
+    assertThat(checks).as(Seeds.replay(getClass())).hasSize(INVARIANTS);
+    assertThat(checks.values())
+        .as(Seeds.replay(getClass()))
+        .allSatisfy(count -> assertThat(count).isPositive());
+    assertThat(faults).as(Seeds.replay(getClass())).hasSize(KINDS_OF_FAULTS);
   }
 
   private static void fail(Run.Report report) {

@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 /** Reading scenarios. */
 class ScenarioFileTest {
@@ -77,10 +76,9 @@ class ScenarioFileTest {
     }
   }
 
-  @Provide
-  Arbitrary<String> texts() {
-    Arbitrary<String> words =
-        Arbitraries.of(
+  Generator<String> texts() {
+    Generator<String> words =
+        Generators.of(
             "node",
             "node1",
             "service",
@@ -106,9 +104,8 @@ class ScenarioFileTest {
             "#",
             "=",
             "\n");
-    return Arbitraries.oneOf(
-        Arbitraries.strings().ofMaxLength(60),
-        words.list().ofMaxSize(12).map(w -> String.join(" ", w)));
+    return Generators.oneOf(
+        Generators.strings(0, 60), words.list(0, 12).map(w -> String.join(" ", w)));
   }
 
   @Property(tries = 100)
@@ -121,10 +118,9 @@ class ScenarioFileTest {
     }
   }
 
-  @Provide
-  Arbitrary<List<String>> commands() {
-    Arbitrary<String> words =
-        Arbitraries.of(
+  Generator<List<String>> commands() {
+    Generator<String> words =
+        Generators.of(
             "power",
             "network",
             "reboot",
@@ -153,7 +149,7 @@ class ScenarioFileTest {
             "fail",
             "set-static-stats",
             "maxcpu");
-    return words.list().ofMinSize(1).ofMaxSize(4).map(w -> String.join(" ", w)).list().ofMaxSize(5);
+    return words.list(1, 4).map(w -> String.join(" ", w)).list(0, 5);
   }
 
   @Test

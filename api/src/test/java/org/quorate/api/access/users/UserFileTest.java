@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Set;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.UserId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Generator;
+import org.quorate.testing.property.Generators;
+import org.quorate.testing.property.Property;
 
 class UserFileTest {
   private static final String FILE =
@@ -117,10 +115,9 @@ class UserFileTest {
         .count();
   }
 
-  @Provide
-  Arbitrary<String> texts() {
-    Arbitrary<String> word =
-        Arbitraries.of(
+  Generator<String> texts() {
+    Generator<String> word =
+        Generators.of(
             "user",
             "token",
             "group",
@@ -142,26 +139,25 @@ class UserFileTest {
             "ü",
             "\t",
             "#");
-    return word.list()
-        .ofMaxSize(9)
+    return word.list(0, 9)
         .map(fields -> String.join(":", fields))
-        .list()
-        .ofMaxSize(8)
+        .list(0, 8)
         .map(lines -> String.join("\n", lines));
   }
 
-  @Provide
-  Arbitrary<UserEntry.Acl> acls() {
-    return Combinators.combine(
-            Arbitraries.of(true, false),
-            Arbitraries.of("/", "/vms", "/vms/100", "/storage"),
-            Arbitraries.of("a@pve", "a@pve!t", "@g", "b@pve").set().ofMinSize(1),
-            Arbitraries.of("PVEAdmin", "PVEVMUser", "NoAccess").set().ofMinSize(1))
-        .as(UserEntry.Acl::new);
+  Generator<UserEntry.Acl> acls() {
+    Generator<String> paths = Generators.of("/", "/vms", "/vms/100", "/storage");
+    Generator<Set<String>> subjects = Generators.of("a@pve", "a@pve!t", "@g", "b@pve").set(1, 4);
+    Generator<Set<String>> roles = Generators.of("PVEAdmin", "PVEVMUser", "NoAccess").set(1, 3);
+    return choices ->
+        new UserEntry.Acl(
+            Generators.booleans().next(choices),
+            paths.next(choices),
+            subjects.next(choices),
+            roles.next(choices));
   }
 
-  @Provide
-  Arbitrary<List<UserEntry.Acl>> lists() {
-    return acls().list().ofMaxSize(6);
+  Generator<List<UserEntry.Acl>> lists() {
+    return acls().list(0, 6);
   }
 }

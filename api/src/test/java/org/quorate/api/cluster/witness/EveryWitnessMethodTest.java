@@ -18,6 +18,7 @@ import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.model.NodeName;
 import org.quorate.storage.process.Program;
+import org.quorate.testing.Seeds;
 
 /** The witness' methods under any parameters, with programs that do nothing outside the test. */
 class EveryWitnessMethodTest {
@@ -43,8 +44,9 @@ class EveryWitnessMethodTest {
         };
     MethodTable table =
         new MethodTable(List.of(new WitnessMethods(configuration, dir, dir, this::run)));
-    long seed = System.nanoTime();
-    assertThat(AnyCalls.defects(table, dir, seed, 100)).as("seed " + seed).isEmpty();
+    assertThat(AnyCalls.defects(table, dir, Seeds.ofRun(), 100))
+        .as(Seeds.replay(getClass()))
+        .isEmpty();
   }
 
   /** As corosync-qdevice-net-certutil does: each step leaves a file. */

@@ -19,6 +19,7 @@ import org.quorate.api.rrd.Kind;
 import org.quorate.api.rrd.Timeframe;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.testing.Seeds;
 
 /** Samples go in, rows for charts come out, through restarts and damaged files. */
 class FigureHistoryTest {
@@ -152,8 +153,7 @@ class FigureHistoryTest {
       made.add(List.of());
     }
     byte[] header = Files.readAllBytes(file);
-    long seed = System.nanoTime();
-    Random random = new Random(seed);
+    Random random = new Random(Seeds.ofRun());
     for (int i = 0; i < 40; i++) {
       byte[] bytes = new byte[random.nextInt(60_000)];
       random.nextBytes(bytes);
@@ -164,9 +164,13 @@ class FigureHistoryTest {
       Files.write(file, bytes);
       for (Archive archive : Archive.values()) {
         try (RingFile ring = RingFile.open(file, Kind.STORAGE)) {
-          assertThat(ring.rows(archive, START, archive.rows())).as("seed " + seed).isEmpty();
+          assertThat(ring.rows(archive, START, archive.rows()))
+              .as(Seeds.replay(getClass()))
+              .isEmpty();
         } catch (RingFile.Unreadable refused) {
-          assertThat(refused).hasMessageContaining("no history that this version reads");
+          assertThat(refused)
+              .as(Seeds.replay(getClass()))
+              .hasMessageContaining("no history that this version reads");
         }
       }
     }

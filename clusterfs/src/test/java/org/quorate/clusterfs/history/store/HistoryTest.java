@@ -15,8 +15,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +23,8 @@ import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.history.Caller;
 import org.quorate.clusterfs.history.Changes;
 import org.quorate.clusterfs.history.store.Stored.Kind;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** What was changed can be asked for, also after a restart. */
 class HistoryTest {

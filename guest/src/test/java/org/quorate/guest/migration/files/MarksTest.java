@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.migration.MigrationId;
@@ -15,6 +13,8 @@ import org.quorate.guest.migration.files.Marks.Mark;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** What a daemon leaves for the one that comes after it. */
 class MarksTest {

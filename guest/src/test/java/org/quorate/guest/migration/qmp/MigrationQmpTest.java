@@ -3,12 +3,12 @@ package org.quorate.guest.migration.qmp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.migration.Incoming;
 import org.quorate.guest.migration.Sending;
 import org.quorate.guest.migration.Transfer;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
