@@ -128,7 +128,7 @@ class ConsolesTest {
 
   @Property(tries = 200)
   void messagesComeInAnyPieces(@ForAll @IntRange(min = 1, max = 40) int size) {
-    Console console = consoles.promise(GUEST, UserId.ROOT, SERIAL);
+    Console console = new Consoles(now::get).promise(GUEST, UserId.ROOT, SERIAL);
     TerminalStream terminal = new TerminalStream(console);
     byte[] all =
         ("root@pam:" + console.ticket() + "\n0:3:a:b1:80:24:20:2:é2")
