@@ -33,11 +33,9 @@ stage() { # name, command
   fi
 }
 
-maven() { mvn -B -ntp -Dspotless.check.skip=true "$@"; }
-
 # Test failures do not stop Maven, so that they hide no other module's; the counts fail the run.
 maven_tests() { # options
-  maven --fail-at-end -Dmaven.test.failure.ignore=true -Dlint.main=-Xdiags:compact -Dlint.test=-Xdiags:compact \
+  mvn -B -ntp --fail-at-end -Dmaven.test.failure.ignore=true -Dlint.main=-Xdiags:compact -Dlint.test=-Xdiags:compact \
     -Dtest.reports="$QUORATE_TEST_REPORTS" ${seed:+"-Dquorate.seed=$seed"} "$@" test
 }
 

@@ -78,6 +78,16 @@ suite_disk_moves() {
   tagged disk-moves
 }
 
+storage_contract_on_rbd() {
+  maven_tests -pl storage -am -Djvm="$PWD/storage/src/test/with-ceph/bin/java" \
+    -Dtest=StorageContractTest -Dsurefire.failIfNoSpecifiedTests=false
+  require_reports storage/src/test/java/org/quorate/storage/StorageContractTest.java
+}
+suite_rbd() {
+  prepare unit ceph
+  stage "the storage contract on a real RBD pool" storage_contract_on_rbd
+}
+
 suite_ceph() {
   prepare lab ceph
   tagged ceph
@@ -118,7 +128,7 @@ suite_beside() {
 
 seeded_tests() {
   local sources
-  mapfile -t sources < <(grep -rlE --include='*Test.java' 'org\.quorate\.testing\.(Seeds|property)' -- */src/test/java |
+  mapfile -t sources < <(grep -rlE --include='*Test.java' 'Seeds\.ofRun|@Property\b' -- */src/test/java |
     xargs grep -L '^@Tag(')
   maven_tests -T 2 -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false
   require_reports "${sources[@]}"

@@ -42,7 +42,8 @@ class CheckScriptTest {
         }
       }
     }
-    for (String name : List.of("install-packages", "check-scripts", "check-console")) {
+    for (String name :
+        List.of("install-packages", "check-scripts", "check-console", "build-product")) {
       program(name, "");
     }
     program("mvn", WRITES_REPORT);

@@ -30,8 +30,9 @@ import org.quorate.testing.Patience;
 
 /**
  * What every type of storage promises: files on a real disk, devices on a simulated host, and RBD
- * on a real Ceph where the property {@code quorate.test.ceph} names its {@code ceph.conf}. On the
- * host of {@code bin/test-storages} the devices and the network's files are real.
+ * on a real Ceph where the property {@code quorate.test.ceph} names its {@code ceph.conf} (suite
+ * {@code rbd}). On the host of {@code bin/test-storages} the devices and the network's files are
+ * real.
  */
 class StorageContractTest {
   private static final VmId TEMPLATE = new VmId(100);
