@@ -19,9 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
@@ -36,10 +37,14 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * What was written against a released version keeps working: its commands with their options, its
  * REST methods with their parameters and the values these take. The lists in {@code released/} are
- * of the released version, without values that it refused all the same, and only grow.
+ * of the released version, without values that it refused all the same and without options that its
+ * help only mentioned in a sentence. They only grow.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedInterfacesTest {
+  /** The commits that were released; each has a directory in {@code released/}. */
+  private static final List<String> RELEASES = List.of("7419737", "0484172b");
+
   /** {@code name:type:required}, or {@code /expression/:type} for a family of names. */
   private static final Pattern PARAMETER =
       Pattern.compile(
@@ -48,6 +53,10 @@ class ReleasedInterfacesTest {
   /** {@code integer[1,9]}, {@code string[0,64]~[a-z]+}: least and most, and what it matches. */
   private static final Pattern LIMITS =
       Pattern.compile("(?<kind>integer|string)\\[(?<min>\\d+),(?<max>\\d+)](?:~(?<pattern>.+))?");
+
+  /** A path that each command of {@code pvesh} can call. */
+  private static final Map<String, String> PVESH_PATHS =
+      Map.of("get", "/version", "set", "/cluster/options", "create", "/pools", "delete", "/pools");
 
   private ApiDaemon daemon;
 
@@ -61,10 +70,11 @@ class ReleasedInterfacesTest {
     daemon.close();
   }
 
-  @Test
-  void everyMethodTakesWhatItTook() throws IOException {
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void everyMethodTakesWhatItTook(String release) throws IOException {
     List<String> broken = new ArrayList<>();
-    for (String line : released("methods.tsv")) {
+    for (String line : released(release + "/methods.tsv")) {
       String[] fields = line.split("\t", -1);
       String called = fields[0] + " " + fields[1];
       Optional<Method> method =
@@ -140,16 +150,24 @@ class ReleasedInterfacesTest {
     };
   }
 
-  @Test
-  void everyCommandTakesItsOptions() throws IOException {
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void everyCommandTakesItsOptions(String release) throws IOException {
     List<String> broken = new ArrayList<>();
-    List<String> lines = released("commands.txt");
+    List<String> lines = released(release + "/commands.txt");
     // Families of options (--net0 ...) are declared as far as they are typed.
     List<String> typed =
         lines.stream().map(line -> line.substring(line.lastIndexOf(' ') + 1)).distinct().toList();
     Map<String, CommandSpec> programs = new HashMap<>();
     for (String line : lines) {
       List<String> words = List.of(line.split(" "));
+      Optional<List<String>> invocation = invocation(words);
+      if (invocation.isPresent()) {
+        if (new Programs().run(invocation.get(), new Terminal(daemon.methods())) != 0) {
+          broken.add(line);
+        }
+        continue;
+      }
       CommandSpec command = programs.computeIfAbsent(words.getFirst(), name -> spec(name, typed));
       for (String word : words.subList(1, words.size())) {
         if (word.equals(".")) {
@@ -172,6 +190,26 @@ class ReleasedInterfacesTest {
     assertThat(broken).isEmpty();
   }
 
+  /**
+   * A command line that uses what a program does not declare to picocli: the command {@code help},
+   * and the options that {@code pvesh} parses itself.
+   */
+  private static Optional<List<String>> invocation(List<String> words) {
+    String command = words.get(1);
+    String option = words.getLast();
+    if (command.equals("help")) {
+      return Optional.of(option.equals(".") ? words.subList(0, 2) : words);
+    }
+    if (words.getFirst().equals("pvesh")
+        && PVESH_PATHS.containsKey(command)
+        && option.startsWith("--")
+        && !option.equals("--help")) {
+      String value = option.equals("--output-format") ? "json" : "1";
+      return Optional.of(List.of("pvesh", command, PVESH_PATHS.get(command), option, value));
+    }
+    return Optional.empty();
+  }
+
   private CommandSpec spec(String program, List<String> typed) {
     return Programs.find(program).orElseThrow().spec(new Terminal(daemon.methods()), typed);
   }
@@ -184,7 +222,7 @@ class ReleasedInterfacesTest {
     }
   }
 
-  /** A terminal nobody sits at: only the method table is asked for. */
+  /** A terminal nobody sits at: it has the method table, and its calls take no parameters. */
   private record Terminal(List<Method> methods) implements Session {
     @Override
     public PrintStream out() {
@@ -228,7 +266,12 @@ class ReleasedInterfacesTest {
 
     @Override
     public LocalCalls calls() {
-      return (verb, path, parameters) -> null;
+      return (verb, path, parameters) -> {
+        if (!parameters.isEmpty()) {
+          throw new IllegalArgumentException("unknown options: " + parameters.keySet());
+        }
+        return null;
+      };
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.quorate.clusterfs.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.clusterfs.history.Caller;
 import org.quorate.clusterfs.history.store.Content;
 import org.quorate.clusterfs.history.store.History;
 import org.quorate.clusterfs.history.store.HistoryLimits;
@@ -25,22 +29,21 @@ import org.quorate.clusterfs.tree.TreeLoader;
 
 /**
  * What a released version stored opens whole: the databases of a used cluster's node, its keys
- * replaced by a text.
+ * replaced by a text. Each release has a directory of resources, named by its commit. The nodes'
+ * configuration databases were identical, so there is one of each release.
  */
 class ReleasedDataTest {
   @TempDir private Path directory;
 
-  @Test
-  void everyFileOfTheTreeIsThere() throws Exception {
-    TreeMap<String, String> expected = new TreeMap<>();
-    new String(released("files.txt"), UTF_8)
-        .lines()
-        .map(line -> line.split(" +", 2))
-        .forEach(fields -> expected.put(fields[1], fields[0]));
+  @ParameterizedTest
+  @ValueSource(strings = {"7419737", "0484172b"})
+  void everyFileOfTheTreeIsThere(String release) throws Exception {
+    TreeMap<String, String> expected = digests(release);
     assertThat(expected).hasSizeGreaterThan(20);
 
     TreeMap<String, String> found = new TreeMap<>();
-    try (SqliteStore store = new SqliteStore(copy("config.db"), SqliteStore.Durability.FULL)) {
+    try (SqliteStore store =
+        new SqliteStore(copy(release + "/config.db"), SqliteStore.Durability.FULL)) {
       Tree tree = TreeLoader.load(store.load());
       for (var entry : tree.sorted()) {
         if (!entry.isDirectory()) {
@@ -53,7 +56,7 @@ class ReleasedDataTest {
 
   @Test
   void everyRevisionOfAFileIsThere() throws Exception {
-    try (History history = History.open(copy("history.db"), HistoryLimits.USUAL)) {
+    try (History history = History.open(copy("7419737/history.db"), HistoryLimits.USUAL)) {
       String path = "nodes/node1/qemu-server/4010.conf";
       List<Stored> changes = history.list(path, 100);
       assertThat(changes).hasSize(27);
@@ -68,8 +71,76 @@ class ReleasedDataTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"node1", "node2"})
+  void theNewestRevisionOfAFileIsItsContent(String node) throws Exception {
+    TreeMap<String, String> expected = digests("0484172b");
+    // The history omits status files, and the sample omits the revisions of keys.
+    expected.keySet().removeIf(path -> path.matches(".*(_status|\\.key)|priv/fence/bmc"));
+    if (node.equals("node2")) {
+      // It recorded its own versions of these before it joined, and they did not change later.
+      expected.keySet().removeAll(List.of("authkey.pub", "pve-root-ca.pem"));
+      expected.remove("nodes/node1/pve-ssl.pem");
+    }
+    assertThat(expected).hasSizeGreaterThan(15);
+
+    TreeMap<String, String> found = new TreeMap<>();
+    try (History history = history(node)) {
+      for (String path : expected.keySet()) {
+        found.put(path, sha256(bytes(history, history.list(path, 1).getFirst())));
+      }
+    }
+    assertThat(found).isEqualTo(expected);
+  }
+
+  /** The changes were made on node1, which alone knows their author. */
+  @ParameterizedTest
+  @ValueSource(strings = {"node1", "node2"})
+  void olderRevisionsKeepTheirContentAndAuthor(String node) throws Exception {
+    try (History history = history(node)) {
+      List<Stored> changes = history.list("user.cfg", 100).reversed();
+
+      assertThat(changes)
+          .extracting(Stored::kind, Stored::time, Stored::last, Stored::size)
+          .containsExactly(
+              tuple(Stored.Kind.CREATED, 1_798_250_952L, 130L, 13L),
+              tuple(Stored.Kind.CHANGED, 1_798_250_952L, 135L, 56L),
+              tuple(Stored.Kind.CHANGED, 1_798_250_953L, 145L, 84L),
+              tuple(Stored.Kind.CHANGED, 1_798_250_954L, 150L, 108L),
+              tuple(Stored.Kind.CHANGED, 1_798_250_955L, 162L, 122L),
+              tuple(Stored.Kind.CHANGED, 1_798_250_956L, 172L, 125L));
+      Optional<Caller> author =
+          node.equals("node1")
+              ? Optional.of(new Caller("root@pam", "quorate-api"))
+              : Optional.empty();
+      assertThat(changes).extracting(Stored::writer, Stored::caller).containsOnly(tuple(1, author));
+      assertThat(bytes(history, changes.get(0))).asString(UTF_8).isEqualTo("group:ops:::\n");
+      assertThat(bytes(history, changes.get(1)))
+          .asString(UTF_8)
+          .isEqualTo("user:anna@pve:1:0::::Änne; test::\ngroup:ops:anna@pve::\n");
+    }
+  }
+
+  private History history(String node) throws IOException {
+    return History.open(copy("0484172b/" + node + "-history.db"), HistoryLimits.USUAL);
+  }
+
+  private static byte[] bytes(History history, Stored change) throws IOException {
+    return history.get(change.path(), change.number()).orElseThrow().bytes().orElseThrow();
+  }
+
+  /** The SHA-256 of each file that the release showed, by path. */
+  private static TreeMap<String, String> digests(String release) throws IOException {
+    TreeMap<String, String> digests = new TreeMap<>();
+    new String(released(release + "/files.txt"), UTF_8)
+        .lines()
+        .map(line -> line.split(" +", 2))
+        .forEach(fields -> digests.put(fields[1], fields[0]));
+    return digests;
+  }
+
   private Path copy(String file) throws IOException {
-    return Files.write(directory.resolve(file), released(file));
+    return Files.write(directory.resolve(Path.of(file).getFileName()), released(file));
   }
 
   private static byte[] released(String file) throws IOException {
