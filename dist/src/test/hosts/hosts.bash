@@ -87,6 +87,12 @@ prepare() { # node
   cp "$package" "$at/root/root/"
 }
 
+# From the mirror, by this machine's network. The root file systems come without package lists.
+install_from_mirror() { # node, options and packages
+  chroot "$work/$1/root" apt-get -qq update
+  DEBIAN_FRONTEND=noninteractive chroot "$work/$1/root" apt-get -qq --no-install-recommends install "${@:2}"
+}
+
 boot() { # node
   prepare "$1"
   ip -n "$(space "$1")" addr add "10.89.0.$1/24" dev eth0
