@@ -26,7 +26,11 @@ base_revision() { # [revision]
   if [ $# = 1 ]; then
     git rev-parse --quiet --verify "$1^{commit}" 2>/dev/null
   else
-    git merge-base HEAD '@{upstream}' 2>/dev/null || git rev-parse --quiet --verify HEAD 2>/dev/null
+    local main
+    for main in origin/HEAD main HEAD; do
+      ! git merge-base HEAD $main 2>/dev/null || return 0
+    done
+    return 1
   fi
 }
 

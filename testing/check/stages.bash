@@ -22,7 +22,7 @@ stage() { # name, command
   export QUORATE_TEST_REPORTS=$reports/$((++stages))
   mkdir -p "$QUORATE_TEST_REPORTS"
   set +e
-  (set -e; "$@") </dev/null
+  (set -e; "$@") </dev/null 7>&-
   code=$?
   set -e
   if [ $code != 0 ]; then
@@ -80,6 +80,11 @@ show_first_lab_failure() {
 
 run_all() { # gate, fast or names of suites
   local run began directories=()
+  # A second run would delete the reports and classes of the first.
+  mkdir -p target
+  exec 7>target/check.lock
+  flock -n 7 || refuse "another ./check is running in this checkout. Wait for it, or use a second clone."
+  trap 'exit 130' INT # a JVM catches the signal, and bash would go on with the next stage
   JAVA_HOME=$(bin/find-jdk)
   # The option silences a warning of Debian's Maven about its own libraries.
   export JAVA_HOME MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow"

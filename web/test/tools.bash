@@ -17,5 +17,10 @@ run_tests() { # directory with *.test.ts
   rm -f "$built"/*.test.js
   node_modules/.bin/esbuild "$1"/*.test.ts --bundle --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning &&
     node --test --test-reporter=spec --test-reporter-destination=stdout \
-      --test-reporter=junit --test-reporter-destination="$reports/TEST-console.xml" "$built"/*.test.js
+      --test-reporter=junit --test-reporter-destination="$reports/TEST-console.xml" "$built"/*.test.js || return
+  # Node.js reports a file without tests as one passed test that has the file's name.
+  if grep '<testcase name="[^"]*\.test\.js"' "$reports/TEST-console.xml"; then
+    echo "these files ran no test"
+    return 1
+  fi
 }

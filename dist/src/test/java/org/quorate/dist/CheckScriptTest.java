@@ -88,6 +88,15 @@ class CheckScriptTest {
   }
 
   @Test
+  void aSecondRunInTheSameCheckoutIsRefused() throws Exception {
+    program("check-scripts", "[ -n \"$NESTED\" ] || NESTED=1 ./check --fast");
+    Ran ran = run("./check --fast");
+    assertThat(ran.output())
+        .contains("another ./check is running in this checkout")
+        .contains("FAILED stage: shellcheck: exit code 2");
+  }
+
+  @Test
   void aClassThatDidNotRunFailsTheGate() throws Exception {
     write("model/src/test/java/a/TwoTest.java", "class TwoTest {}");
     Ran ran = run("./check --fast");
@@ -99,13 +108,22 @@ class CheckScriptTest {
   void changesSelectTheSuitesThatCoverThem() throws Exception {
     write("ha/src/test/java/a/Moves.java", "@" + "Tag(Suite.DISK_MOVES)");
     for (String git :
-        List.of("init", "add .", "-c user.name=a -c user.email=a@b.example commit -m first")) {
+        List.of(
+            "init -b main", "add .", "-c user.name=a -c user.email=a@b.example commit -m first")) {
       assertThat(run("git " + git).code()).isZero();
     }
     write("README.md", "");
     assertThat(run("./check --changed").output()).startsWith("No suite covers the changes");
     write("web/src/new.ts", "");
     assertThat(selected()).containsExactly("console");
+    for (String git :
+        List.of(
+            "switch -c topic",
+            "add .",
+            "-c user.name=a -c user.email=a@b.example commit -m next")) {
+      assertThat(run("git " + git).code()).isZero();
+    }
+    assertThat(selected()).as("what the branch has committed").containsExactly("console");
     write("ha/src/test/java/a/Fixture.java", "");
     assertThat(selected()).containsExactly("ha", "disk-moves", "console");
     write("pom.xml", "");
@@ -113,7 +131,7 @@ class CheckScriptTest {
   }
 
   private List<String> selected() throws Exception {
-    return run("./check --changed HEAD --list")
+    return run("./check --changed --list")
         .output()
         .lines()
         .filter(line -> line.matches("[a-z-]+ +\\d+ .*"))
