@@ -69,8 +69,18 @@ async function joinInformation(page: Page): Promise<string> {
 }
 
 test('three hosts become a cluster, and a guest survives the loss of its node', async context => {
+  // One scenario: each step needs the state that the one before left, so the first failure ends it.
+  const step = async (name: string, body: () => Promise<void>) => {
+    let passed = false;
+    await context.test(name, async () => {
+      await body();
+      passed = true;
+    });
+    assert.ok(passed, `the steps after '${name}' cannot run`);
+  };
+
   const one = await at(1);
-  await context.test('a cluster is created', async () => {
+  await step('a cluster is created', async () => {
     await seen(one.getByRole('heading', { name: 'This node is on its own.' }));
     await one.getByRole('button', { name: 'Create a cluster' }).click();
     await dialog(one).getByLabel('Name').fill('lyon');
@@ -81,7 +91,7 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
   });
 
   const two = await at(2);
-  await context.test('a second node joins, and a witness gives the third vote', async () => {
+  await step('a second node joins, and a witness gives the third vote', async () => {
     await join(two, await joinInformation(one), 2);
     await seen(two.getByText(/quorate with 2 of 2 nodes/));
     on('node3', 'corosync-qnetd-certutil -i >/dev/null; corosync-qnetd');
@@ -98,7 +108,7 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     await seen(one.getByRole('heading', { name: /any one node may fail/ }));
   });
 
-  await context.test('a third node joins', async () => {
+  await step('a third node joins', async () => {
     on('node3', 'kill $(pidof corosync-qnetd)');
     const three = await at(3);
     await join(three, await joinInformation(one), 3);
@@ -108,7 +118,7 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     lab('up');
   });
 
-  await context.test('a guest made on one node is seen on the others', async () => {
+  await step('a guest made on one node is seen on the others', async () => {
     await go(one, '#/storage');
     await seen(one.getByRole('link', { name: 'shared' }));
     await one.getByRole('button', { name: 'Create VM' }).click();
@@ -126,7 +136,7 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     context.diagnostic(`the other node's page showed the guest ${Date.now() - began} ms after the first one's`);
   });
 
-  await context.test('it gets a system, starts, and answers in its console', async () => {
+  await step('it gets a system, starts, and answers in its console', async () => {
     await one.getByRole('button', { name: 'Add: Hardware' }).click();
     await one.getByRole('menuitem', { name: /Another option/ }).click();
     await dialog(one).getByLabel('Option').fill('args');
@@ -141,13 +151,14 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     await one.locator('.xterm').waitFor();
     await one.waitForFunction(() => !document.querySelector('[role=status]')?.textContent);
     // It hears nothing before it has started.
-    for (let answered = false; !answered; answered = await one.getByText(/STATUS/).first().isVisible()) {
+    for (let asked = 0; !(await one.getByText(/STATUS/).first().isVisible()); asked++) {
+      assert.ok(asked < PATIENCE_MS / AGAIN_MS, 'the guest does not answer on its serial console');
       await one.keyboard.type('status\n');
       await one.waitForTimeout(AGAIN_MS);
     }
   });
 
-  await context.test('a node has a shell', async () => {
+  await step('a node has a shell', async () => {
     await go(one, '#/node/node2');
     await one.getByRole('link', { name: 'Shell' }).click();
     await one.locator('.xterm').waitFor();
@@ -156,7 +167,7 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     await seen(one.getByText('shell of node2'));
   });
 
-  await context.test('a node is emptied: its guest moves while it runs, and comes back', async () => {
+  await step('a node is emptied: its guest moves while it runs, and comes back', async () => {
     await go(one, '#/node/node1');
     await one.getByRole('button', { name: 'Empty it for maintenance…' }).click();
     await dialog(one).getByRole('button', { name: 'Empty it' }).click();
@@ -166,7 +177,7 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     await seen(two.getByText(/runs on node1/));
   });
 
-  await context.test('a guest moves live', async () => {
+  await step('a guest moves live', async () => {
     await two.getByRole('button', { name: 'Migrate…' }).click();
     await dialog(two).getByLabel('to node3').check();
     await dialog(two).getByRole('button', { name: 'Migrate' }).click();
@@ -174,7 +185,7 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     await dialog(two).waitFor({ state: 'detached' });
   });
 
-  await context.test('the power of its node fails, and it runs again elsewhere', async () => {
+  await step('the power of its node fails, and it runs again elsewhere', async () => {
     lab('power', 'node3', 'off');
     await seen(two.getByText(/runs on node[12]/));
     await go(two, '#/incidents');

@@ -6,6 +6,9 @@
 readonly served=$1 robot=robot@pve watched=900 port=8006
 readonly scripts=$root/dist/src/test/clients
 readonly libraries=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/clients
+independent+=(jq_reads_what_pvesh_writes proxmoxer_leads_a_guest_through_its_life ansible_plays_the_life_of_a_guest
+  ansible_creates_starts_lists_and_removes_a_guest fence_pve_switches_a_guest proxmox_api_pauses_a_guest_and_opens_its_screen
+  iobroker_switches_a_guest_and_reads_its_node centreon_watches_node_storage_and_guest packer_builds_a_template)
 
 # Of Ansible's collections one is enough: Debian's package has a hundred, and compiles them for a minute.
 community_general() {

@@ -153,30 +153,35 @@ cluster_is_formed() { # the first node, the others
 runs() { says 'status: running' "$1" qm status 100 2>/dev/null; } # node: whether guest 100 runs there
 
 failed=0
+independent=() # steps whose failure leaves the hosts fit for the later ones
+
+# After any other failure the remaining steps cannot run, and are reported as skipped, which fails too.
 run() { # functions; their names are what it shows
-  local function started name code cases='' count=0 report=${QUORATE_TEST_REPORTS:-$root/dist/target/reports}/TEST-$test.xml
+  local function started name code cases='' blocker='' report=${QUORATE_TEST_REPORTS:-$root/dist/target/reports}/TEST-$test.xml
   for function in "$@"; do
     started=$SECONDS
     name=${function//_/ }
+    if [ -n "$blocker" ]; then
+      cases+="  <testcase classname=\"$test\" name=\"$name\"><skipped message=\"needs '$blocker'\"/></testcase>"$'\n'
+      continue
+    fi
     echo "== $name" >>"$log"
     set +e
     (set -eE; "$function") >>"$log" 2>&1
     code=$?
     set -e
-    count=$((count + 1))
     cases+="  <testcase classname=\"$test\" name=\"$name\" time=\"$((SECONDS - started))\">"
     if [ $code = 0 ]; then
       printf '%4d s  %s\n' $((SECONDS - started)) "$name"
     else
       failed=1
+      [[ " ${independent[*]} " == *" $function "* ]] || blocker=$name
       cases+="<failure message=\"see dist/target/$test.log\"/>"
-      printf 'FAILED  %s; the last words:\n' "$name"
+      printf 'FAILED  %s; the end of the log:\n' "$name"
       tail -n 15 "$log"
     fi
     cases+="</testcase>"$'\n'
-    [ $failed = 0 ] || break
   done
   mkdir -p "${report%/*}"
-  printf '<testsuite name="%s" tests="%d" failures="%d" errors="0" skipped="0">\n%s</testsuite>\n' \
-    "$test" $count $failed "$cases" >"$report"
+  printf '<testsuite name="%s">\n%s</testsuite>\n' "$test" "$cases" >"$report"
 }

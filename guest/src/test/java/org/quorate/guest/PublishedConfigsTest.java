@@ -66,6 +66,12 @@ class PublishedConfigsTest {
     }
   }
 
+  /** Also reports the skip without {@code ../shared}: Surefire drops that of a method source. */
+  @Test
+  void thereAreConfigurations() throws IOException {
+    assertThat(configs()).isNotEmpty();
+  }
+
   @ParameterizedTest
   @MethodSource("configs")
   void itsMachineIsBuilt(Path file) throws Exception {

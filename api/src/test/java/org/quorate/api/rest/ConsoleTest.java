@@ -24,12 +24,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.console.Console;
 import org.quorate.api.console.Shown;
 import org.quorate.model.UserId;
 import org.quorate.testing.Patience;
+import org.quorate.testing.Suite;
 
 /** A browser opens the console of a guest, on the node that it asks and on another one. */
 class ConsoleTest {
@@ -168,6 +170,7 @@ class ConsoleTest {
   }
 
   @Test
+  @Tag(Suite.HOSTS) // agetty needs root
   void aShellHasATerminalOfTheBrowsersSizeAndEndsWithIt() throws Exception {
     List<String> shell = List.of("setsid", "agetty", "--skip-login", "--login-program", "/bin/sh");
     Console console = beta.consoles.promise("/nodes/beta", UserId.ROOT, new Shown.Shell(shell));

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ class TaskListTest {
 
   private Upid run(TaskBody body) {
     Upid upid = tasks.start("qmstart", "100", UserId.ROOT, body);
-    await().atMost(Duration.ofSeconds(10)).until(() -> !tasks.isRunning(upid));
+    await().until(() -> !tasks.isRunning(upid));
     return upid;
   }
 
@@ -95,13 +94,13 @@ class TaskListTest {
             UserId.ROOT,
             log -> {
               started.countDown();
-              Thread.sleep(Duration.ofSeconds(60));
+              new CountDownLatch(1).await(); // until it is interrupted
             });
     started.await();
     assertThat(status(upid).get("status")).isEqualTo("running");
     assertThat(Files.readString(directory.resolve("active"))).contains(upid.toString());
     table.answer(Verb.DELETE, "/nodes/node1/tasks/" + upid, Map.of(), tasks);
-    await().atMost(Duration.ofSeconds(10)).until(() -> !tasks.isRunning(upid));
+    await().until(() -> !tasks.isRunning(upid));
     assertThat(status(upid).get("exitstatus")).isEqualTo("interrupted by signal");
   }
 
@@ -173,7 +172,7 @@ class TaskListTest {
       assertThat(log(upid, i - 1)).isEqualTo(List.of(Map.of("n", (long) i, "t", "copied " + i)));
       turns.exchange("");
     }
-    await().atMost(Duration.ofSeconds(10)).until(() -> !tasks.isRunning(upid));
+    await().until(() -> !tasks.isRunning(upid));
     assertThat(log(upid, 3)).isEqualTo(List.of(Map.of("n", 4L, "t", "TASK OK")));
   }
 
@@ -238,7 +237,7 @@ class TaskListTest {
     assertThatThrownBy(() -> tasks.start("x", "", UserId.ROOT, log -> {}))
         .hasMessageContaining("wait until some have ended");
     end.countDown();
-    await().atMost(Duration.ofSeconds(20)).until(() -> tasks.active().isEmpty());
+    await().until(() -> tasks.active().isEmpty());
     assertThat(started).doesNotHaveDuplicates();
   }
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -198,7 +200,18 @@ class EngineTest {
                     }
                   }));
     }
-    await().pollDelay(100, TimeUnit.MILLISECONDS).until(() -> true);
+    await("all callers wait for their answer")
+        .until(
+            () ->
+                callers.stream()
+                    .allMatch(
+                        caller ->
+                            Arrays.stream(caller.getStackTrace())
+                                .anyMatch(
+                                    frame ->
+                                        frame
+                                            .getClassName()
+                                            .equals(CompletableFuture.class.getName()))));
     storing.countDown();
     for (Thread caller : callers) {
       caller.join();

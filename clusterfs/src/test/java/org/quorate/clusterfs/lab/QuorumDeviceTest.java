@@ -11,20 +11,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.testing.Suite;
 
 /**
- * Two daemons, a real Corosync, and a real quorum device, which votes but keeps no data; every test
- * leaves the cluster whole.
+ * Two daemons, a real Corosync, and a real quorum device, which votes but keeps no data. Each test
+ * has a new cluster.
  */
 @Tag(Suite.CLUSTERFS)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QuorumDeviceTest {
   private static final Pattern QUORATE = Pattern.compile("Quorate: +Yes");
   private static final Pattern ALL_VOTES = Pattern.compile("Total votes: +3");
@@ -33,7 +31,7 @@ class QuorumDeviceTest {
   private RealCluster cluster;
   private QuorumDevice device;
 
-  @BeforeAll
+  @BeforeEach
   void form(@TempDir Path dir) throws Exception {
     cluster = RealCluster.withWitness(dir, 2);
     device = new QuorumDevice(cluster, dir);
@@ -43,7 +41,7 @@ class QuorumDeviceTest {
     awaitWhole();
   }
 
-  @AfterAll
+  @AfterEach
   void end() throws Exception {
     System.out.println(cluster.logs());
     cluster.close();

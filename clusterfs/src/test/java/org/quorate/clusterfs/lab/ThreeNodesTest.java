@@ -20,11 +20,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.LockHolder;
@@ -32,13 +31,12 @@ import org.quorate.clusterfs.client.Watch;
 import org.quorate.model.NodeName;
 import org.quorate.testing.Suite;
 
-/** Three daemons on a real Corosync; every test leaves the cluster whole. */
+/** Three daemons on a real Corosync. Each test has a new cluster. */
 @Tag(Suite.CLUSTERFS)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ThreeNodesTest {
   private RealCluster cluster;
 
-  @BeforeAll
+  @BeforeEach
   void form(@TempDir Path dir) throws Exception {
     cluster = new RealCluster(dir, 3);
     for (int i = 1; i <= 3; i++) {
@@ -48,7 +46,7 @@ class ThreeNodesTest {
     cluster.awaitHealthy();
   }
 
-  @AfterAll
+  @AfterEach
   void end() throws Exception {
     System.out.println(cluster.logs());
     cluster.close();

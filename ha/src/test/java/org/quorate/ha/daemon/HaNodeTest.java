@@ -17,6 +17,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.Tree;
 import org.quorate.ha.lrm.ShutdownRequest;
+import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
@@ -130,8 +131,11 @@ class HaNodeTest {
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
     cluster.killDaemon(1);
     assertThat(cluster.watchdogs).contains(1);
+    Files.delete(cluster.etcPve.resolve("nodes/node1/lrm_status"));
     cluster.start(1);
-    Thread.sleep(1_000);
+    until(
+        "the new daemon manages its guests",
+        () -> files.lrmStatus(FakeCluster.name(1)).orElseThrow().state() == LrmState.ACTIVE);
     assertThat(cluster.running).containsEntry(VM, 1);
     assertThat(cluster.violations).isEmpty();
     assertThat(cluster.agentRuns).isEmpty();

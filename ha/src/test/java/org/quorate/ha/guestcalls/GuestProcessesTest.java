@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.Patience;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -57,8 +57,8 @@ class GuestProcessesTest {
     Process meant = qemu(VM);
     Process other = qemu(OTHER);
     GuestProcesses processes = processes();
-    await().atMost(Duration.ofSeconds(10)).until(() -> processes.stop(Set.of(VM), 50));
-    assertThat(meant.onExit()).succeedsWithin(Duration.ofSeconds(10));
+    await().until(() -> processes.stop(Set.of(VM), 50));
+    assertThat(meant.onExit()).succeedsWithin(Patience.LIMIT);
     assertThat(other.isAlive()).isTrue();
   }
 
@@ -67,8 +67,8 @@ class GuestProcessesTest {
     Process meant = qemu(VM);
     Files.delete(directory.resolve("987654.pid"));
     GuestProcesses processes = processes();
-    await().atMost(Duration.ofSeconds(10)).until(() -> processes.stop(Set.of(VM), 50));
-    assertThat(meant.onExit()).succeedsWithin(Duration.ofSeconds(10));
+    await().until(() -> processes.stop(Set.of(VM), 50));
+    assertThat(meant.onExit()).succeedsWithin(Patience.LIMIT);
   }
 
   @Test

@@ -13,8 +13,10 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,8 +156,11 @@ class HistoryTest {
         Statement lock = other.createStatement()) {
       lock.execute("BEGIN IMMEDIATE");
       tell(tree.replace("b", "x"));
-      Thread.ofVirtual().start(() -> assertThatThrownBy(() -> history.list("b", 1)));
-      Thread.sleep(200); // until the recorder waits for the lock
+      // A request makes the recorder store at once; its answer does not matter.
+      Thread.ofVirtual().start(new FutureTask<>(() -> history.list("b", 1)));
+      await("the recorder waits for the lock")
+          .pollInterval(Duration.ofMillis(10))
+          .until(HistoryTest::recorderIsStoring);
       for (int i = 0; i < History.QUEUE_MAX; i++) {
         tell(tree.create("f" + i));
       }
@@ -169,6 +174,15 @@ class HistoryTest {
     assertThat(history.list("lost", 1)).isEmpty();
     tell(tree.replace("later", "x"));
     assertThat(history.list("later", 1)).hasSize(1);
+  }
+
+  private static boolean recorderIsStoring() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream)
+        .anyMatch(
+            frame ->
+                frame.getClassName().equals(HistoryStore.class.getName())
+                    && frame.getMethodName().equals("add"));
   }
 
   @Test
