@@ -47,8 +47,8 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   private static final String SIGNATURE = "SHA256withRSA";
 
   /** Makes the authority of a new cluster. */
-  public static CertificateAuthority create(String id, BigInteger serial, Instant now) {
-    KeyPair keys = KeyPairs.rsa(KeyPairs.AUTHORITY_BITS);
+  public static CertificateAuthority create(
+      String id, KeyPair keys, BigInteger serial, Instant now) {
     X500Name name =
         new X500NameBuilder(BCStyle.INSTANCE)
             .addRDN(BCStyle.CN, "Quorate Virtual Environment")

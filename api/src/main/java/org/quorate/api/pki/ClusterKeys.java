@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.quorate.api.access.TicketKeys;
@@ -39,11 +41,20 @@ public final class ClusterKeys {
 
   private final Path etcPve;
   private final AuthorityFiles authority;
+  private final IntFunction<KeyPair> newKeys;
   private final SecureRandom random = new SecureRandom();
 
   /** Works on the files below {@code etcPve}, /etc/pve in life. */
   public ClusterKeys(Path etcPve) {
+    this(etcPve, KeyPairs::rsa);
+  }
+
+  /**
+   * @param newKeys generates a key pair of that many bits
+   */
+  ClusterKeys(Path etcPve, IntFunction<KeyPair> newKeys) {
     this.etcPve = etcPve;
+    this.newKeys = newKeys;
     this.authority = new AuthorityFiles(etcPve);
   }
 
@@ -71,8 +82,16 @@ public final class ClusterKeys {
     List<Path> written = new ArrayList<>();
     Files.createDirectories(etcPve.resolve("priv"));
     Files.createDirectories(nodeDirectory(node));
-    ensureAuthority(now, written);
-    ensureTicketKeys(written);
+    createIfMissing(
+        authority::exist,
+        KeyPairs.AUTHORITY_BITS,
+        keys -> authority.create(newAuthority(keys, now), written));
+    createIfMissing(
+        () -> Files.exists(publicAuthKey()) && Files.exists(privateAuthKey()),
+        KeyPairs.NODE_BITS,
+        keys -> writeTicketKeys(keys, written));
+    createIfMissing(
+        () -> Files.exists(csrfKey()), KeyPairs.NODE_BITS, keys -> writeCsrfKey(keys, written));
     if (!isGood(node, addresses, now)) {
       issue(node, addresses, now, written);
     }
@@ -150,7 +169,7 @@ public final class ClusterKeys {
 
   /** Makes a new authority that all nodes are to trust beside the present one. */
   public void announceAuthority(Instant now) throws IOException {
-    authority.announce(newAuthority(now));
+    authority.announce(newAuthority(newKeys.apply(KeyPairs.AUTHORITY_BITS), now));
   }
 
   /** The announced authority signs from now on. */
@@ -164,38 +183,40 @@ public final class ClusterKeys {
    */
   public void retireAuthority() throws IOException {
     Files.deleteIfExists(oldPublicAuthKey());
-    makeTicketKeys(new ArrayList<>());
-    makeCsrfKey(new ArrayList<>());
+    writeTicketKeys(newKeys.apply(KeyPairs.NODE_BITS), new ArrayList<>());
+    writeCsrfKey(newKeys.apply(KeyPairs.NODE_BITS), new ArrayList<>());
     authority.retire();
   }
 
-  private void ensureAuthority(Instant now, List<Path> written) throws IOException {
-    if (!authority.exist()) {
-      authority.create(newAuthority(now), written);
+  private interface KeyWriter {
+    void write(KeyPair keys) throws IOException;
+  }
+
+  /**
+   * Checks again after generating the key, which can take minutes on a slow host: if the node has
+   * joined a cluster meanwhile, /etc/pve is the cluster's, whose keys must not be replaced.
+   */
+  private void createIfMissing(BooleanSupplier exists, int bits, KeyWriter writer)
+      throws IOException {
+    if (!exists.getAsBoolean()) {
+      KeyPair keys = newKeys.apply(bits);
+      if (!exists.getAsBoolean()) {
+        writer.write(keys);
+      }
     }
   }
 
-  private CertificateAuthority newAuthority(Instant now) {
-    return CertificateAuthority.create(UUID.randomUUID().toString(), nextSerial(), now);
+  private CertificateAuthority newAuthority(KeyPair keys, Instant now) {
+    return CertificateAuthority.create(UUID.randomUUID().toString(), keys, nextSerial(), now);
   }
 
-  private void ensureTicketKeys(List<Path> written) throws IOException {
-    if (!Files.exists(publicAuthKey()) || !Files.exists(privateAuthKey())) {
-      makeTicketKeys(written);
-    }
-    if (!Files.exists(csrfKey())) {
-      makeCsrfKey(written);
-    }
-  }
-
-  private void makeTicketKeys(List<Path> written) throws IOException {
-    KeyPair keys = KeyPairs.rsa(KeyPairs.NODE_BITS);
+  private void writeTicketKeys(KeyPair keys, List<Path> written) throws IOException {
     SharedFile.secret(privateAuthKey(), Pem.write(keys.getPrivate()), written);
     SharedFile.open(publicAuthKey(), Pem.write(keys.getPublic()), written);
   }
 
-  private void makeCsrfKey(List<Path> written) throws IOException {
-    SharedFile.secret(csrfKey(), Pem.write(KeyPairs.rsa(KeyPairs.NODE_BITS).getPrivate()), written);
+  private void writeCsrfKey(KeyPair keys, List<Path> written) throws IOException {
+    SharedFile.secret(csrfKey(), Pem.write(keys.getPrivate()), written);
   }
 
   private boolean isGood(NodeName node, Collection<String> addresses, Instant now)
@@ -215,7 +236,8 @@ public final class ClusterKeys {
 
   private void issue(NodeName node, Collection<String> addresses, Instant now, List<Path> written)
       throws IOException {
-    KeyPair keys = KeyPairs.rsa(KeyPairs.NODE_BITS);
+    KeyPair keys = newKeys.apply(KeyPairs.NODE_BITS);
+    Files.createDirectories(nodeDirectory(node));
     BigInteger serial = nextSerial();
     X509Certificate issued =
         authority.authority().issue(node, keys.getPublic(), List.copyOf(addresses), serial, now);

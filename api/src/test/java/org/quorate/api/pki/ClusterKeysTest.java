@@ -1,6 +1,7 @@
 package org.quorate.api.pki;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -12,9 +13,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.testing.property.ForAll;
@@ -66,6 +72,46 @@ class ClusterKeysTest {
         .isNotEmpty();
   }
 
+  /** The four keys are those of the CA, of tickets, of CSRF tokens and of the node. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void aNodeThatJoinsWhileItGeneratesAKeyLeavesTheClustersKeysAlone(int joinsAtKey)
+      throws Exception {
+    Path cluster = directory.resolve("cluster");
+    List<Path> clusterWide =
+        new ClusterKeys(cluster, bits -> KeyPairs.rsa(KeyPairs.NODE_BITS))
+            .ensure(new NodeName("member"), ADDRESSES, Instant.now()).stream()
+                .filter(file -> !file.toString().endsWith(".srl"))
+                .toList();
+    Map<Path, String> before = new HashMap<>();
+    for (Path file : clusterWide) {
+      before.put(file, Files.readString(file));
+    }
+    Path etcPve = directory.resolve("pve");
+    Files.createSymbolicLink(etcPve, Files.createDirectory(directory.resolve("alone")));
+    AtomicInteger generated = new AtomicInteger();
+    ClusterKeys keys =
+        new ClusterKeys(
+            etcPve,
+            bits -> {
+              if (generated.incrementAndGet() == joinsAtKey) {
+                assertThatCode(
+                        () -> {
+                          Files.delete(etcPve);
+                          Files.createSymbolicLink(etcPve, cluster);
+                        })
+                    .doesNotThrowAnyException();
+              }
+              return KeyPairs.rsa(KeyPairs.NODE_BITS);
+            });
+
+    keys.ensure(NODE, ADDRESSES, Instant.now());
+
+    assertThat(Files.readSymbolicLink(etcPve)).as("it has joined").isEqualTo(cluster);
+    assertThat(before).hasSize(7).allSatisfy((file, text) -> assertThat(file).hasContent(text));
+    keys.readCertificate(NODE).verify(keys.readAuthorityCertificate().getPublicKey());
+  }
+
   @Test
   void joiningReplacesTheIdentityOfARunningNode() throws IOException {
     Path alone = directory.resolve("alone");
@@ -76,7 +122,8 @@ class ClusterKeysTest {
     assertThat(tls.reload()).isFalse();
 
     CertificateAuthority its =
-        CertificateAuthority.create("cluster", BigInteger.TWO, Instant.now());
+        CertificateAuthority.create(
+            "cluster", KeyPairs.rsa(KeyPairs.AUTHORITY_BITS), BigInteger.TWO, Instant.now());
     Files.writeString(alone.resolve("pve-root-ca.pem"), Pem.write(its.certificate()));
     Files.writeString(alone.resolve("priv/pve-root-ca.key"), Pem.write(its.key()));
     Files.setLastModifiedTime(
