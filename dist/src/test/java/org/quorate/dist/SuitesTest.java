@@ -111,7 +111,7 @@ class SuitesTest {
   @Test
   void everyDirectoryWithTestsOfTheConsoleIsRun() throws IOException {
     StringBuilder scripts = new StringBuilder();
-    for (String name : found(Pattern.compile("\\b(bin/[a-z-]+)"), stages())) {
+    for (String name : found(Pattern.compile(" (bin/[a-z-]+)"), stages())) {
       scripts.append(Files.readString(ROOT.resolve(name)));
     }
     Path web = ROOT.resolve("web");
