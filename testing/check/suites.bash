@@ -60,17 +60,17 @@ suite_storage() {
   tagged storage
 }
 
-storages_in_machine() {
-  local sources
-  mapfile -t sources < <(tagged_sources kernel-storage)
-  sources+=(storage/src/test/java/org/quorate/storage/StorageContractTest.java)
-  # shellcheck disable=SC2046
-  bin/test-storages $(classes_of "${sources[@]}" | sed 's/\.java//g' | tr /, '. ')
-}
 suite_kernel_storage() {
   prepare lab
-  stage "storages and replicas on LVM, ZFS, NFS and CIFS" storages_in_machine
+  stage "the storage contract on LVM, ZFS, NFS and CIFS" bin/test-storages org.quorate.storage.StorageContractTest
   stage "SCSI reservations on an iSCSI server" bin/test-reservations
+}
+
+suite_kernel_guests() {
+  local classes
+  mapfile -t classes < <(tagged_sources kernel-guests | sed 's#.*/src/test/java/##; s/\.java$//; s#/#.#g')
+  prepare lab
+  stage "running guests and replicas on thin LVM, ZFS and NFS" bin/test-storages "${classes[@]}"
 }
 
 suite_disk_moves() {

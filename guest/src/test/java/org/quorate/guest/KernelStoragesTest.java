@@ -28,7 +28,7 @@ import org.quorate.testing.Suite;
  * {@code data} each, ZFS datasets of the same names in {@code rpool}, and an NFS server in its own
  * kernel.
  */
-@Tag(Suite.KERNEL_STORAGE)
+@Tag(Suite.KERNEL_GUESTS)
 @EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
 class KernelStoragesTest extends ReplicatedGuest {
   @BeforeEach

@@ -29,8 +29,8 @@ public final class Suite {
   /** Storage types and replication. */
   public static final String STORAGE = "storage";
 
-  /** Storage types that need kernel modules; runs in a virtual machine. */
-  public static final String KERNEL_STORAGE = "kernel-storage";
+  /** Guests on storage types that need kernel modules; runs in a virtual machine. */
+  public static final String KERNEL_GUESTS = "kernel-guests";
 
   /** Disk moves of running guests in a lab, under faults. */
   public static final String DISK_MOVES = "disk-moves";
