@@ -133,14 +133,22 @@ seeded_tests() {
   maven_tests -T 2 -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false
   require_reports "${sources[@]}"
 }
+fresh_seed() { echo "${seed:-$((SRANDOM * 1000))}"; }
+simulate() { # simulator
+  stage "20,000 runs of the $1 simulator from seed $seed" ./quorate simulate "$1" --seeds 20000 --from "$seed"
+}
+
 suite_seeds() {
-  local seed=${seed:-$((SRANDOM * 1000))} simulator
-  local replay="To replay: ./check --suite seeds --seed $seed"
-  echo "$replay"
+  local -r seed=$(fresh_seed)
   prepare unit
   stage "properties and random tests with seed $seed" seeded_tests
-  for simulator in ha clusterfs; do
-    stage "20,000 runs of the $simulator simulator from seed $seed" ./quorate simulate $simulator --seeds 20000 --from "$seed"
-  done
-  echo "$replay"
+  simulate ha
+  echo "To replay: ./check --suite seeds --seed $seed"
+}
+
+suite_seeds_clusterfs() {
+  local -r seed=$(fresh_seed)
+  prepare
+  simulate clusterfs
+  echo "To replay: ./check --suite seeds-clusterfs --seed $seed"
 }
