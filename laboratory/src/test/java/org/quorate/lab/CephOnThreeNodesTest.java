@@ -35,7 +35,7 @@ class CephOnThreeNodesTest {
   private static final LabNode NODE3 = LAB.node("node3");
   private static final HeartbeatGuest GUEST = LAB.guest();
   private static final RecordOnCeph RECORD = new RecordOnCeph(LAB);
-  private static final Faults FAULTS = new Faults(LAB);
+  private static final LabFaults FAULTS = new LabFaults(LAB);
   private static final String FENCE_DEVICES = "/etc/pve/ha/fence.cfg";
 
   /** In the output of {@code ceph pg stat}. */
@@ -156,7 +156,7 @@ class CephOnThreeNodesTest {
     placeGuestOn(NODE2);
     addToHa(NODE2);
     String boot = record().boot();
-    FAULTS.powerOff(NODE2);
+    FAULTS.cutPower(NODE2);
     LAB.waitFor(
         "the guest elsewhere",
         NODE1,

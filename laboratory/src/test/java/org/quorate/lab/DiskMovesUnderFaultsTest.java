@@ -50,7 +50,7 @@ class DiskMovesUnderFaultsTest {
   private static final LabNode THIRD = LAB.node("node3");
   private static final List<String> STORAGES = List.of("own", "other");
   private static final HeartbeatGuest GUEST = LAB.guest();
-  private static final Faults FAULTS = new Faults(LAB);
+  private static final LabFaults FAULTS = new LabFaults(LAB);
 
   /** Longer than Corosync takes to say that the quorum is lost. */
   private static final Duration CUT = Duration.ofSeconds(4);
@@ -157,26 +157,21 @@ class DiskMovesUnderFaultsTest {
   }
 
   private static void inject(Fault fault, HeldTask task, LabNode source, LabNode target) {
-    LabNode victim = fault.name().startsWith("TARGET") ? target : source;
     switch (fault) {
       case STOPPED -> task.resumeWithStopRequest();
-      case SOURCE_DAEMON -> FAULTS.killApi(source);
+      case SOURCE_DAEMON -> FAULTS.kill(source, "quorate-api");
       case TARGET_DAEMON -> {
-        FAULTS.killApi(target);
+        FAULTS.kill(target, "quorate-api");
         task.resume();
       }
-      case SOURCE_NETWORK, TARGET_NETWORK -> {
-        FAULTS.isolate(victim);
-        task.resume();
-        FAULTS.keepIsolated(victim, CUT);
-        FAULTS.heal();
-      }
+      case SOURCE_NETWORK -> FAULTS.cutOff(source, CUT, task::resume, () -> {});
+      case TARGET_NETWORK -> FAULTS.cutOff(target, CUT, task::resume, () -> {});
       case SOURCE_POWER -> {
-        FAULTS.powerOff(source);
+        FAULTS.cutPower(source);
         FAULTS.rejoin(source);
       }
       case TARGET_POWER -> {
-        FAULTS.powerOff(target);
+        FAULTS.cutPower(target);
         task.resume();
         FAULTS.rejoin(target);
       }

@@ -41,6 +41,20 @@ class FiveNodesFarApartTest {
     }
   }
 
+  /** The logs go with the cluster's directory, so a failure prints them. */
+  private static void start(BareCluster cluster) throws IOException {
+    try {
+      cluster.start();
+    } catch (LabFailure failure) {
+      for (BareNode node : cluster.nodes()) {
+        System.out.println("== " + node.name());
+        System.out.println(Files.readString(node.corosyncLog()));
+        System.out.println(Files.readString(node.daemonLog()));
+      }
+      throw failure;
+    }
+  }
+
   @Test
   void aClusterOnTwoSitesKnowsItsDistance() throws IOException {
     Path home = Path.of("").toAbsolutePath().getParent();
@@ -49,7 +63,7 @@ class FiveNodesFarApartTest {
     BarePlan plan = new BarePlan(BareCluster.newDirectory(), product, 5, BarePlan.Disk.SMALL);
     try (BareCluster cluster = BareCluster.make(plan)) {
       cluster.network().apart(FIRST_OF_THE_SECOND_SITE, WAY_MS);
-      cluster.start();
+      start(cluster);
       BareNode near = cluster.node(1);
       BareNode far = cluster.node(FIRST_OF_THE_SECOND_SITE);
       for (int write = 0; write < WRITES; write++) {

@@ -33,7 +33,7 @@ class FiveNodesOnTwoSitesTest {
   private static final List<LabNode> EAST = LAB.plan.nodes().subList(0, 3);
   private static final List<LabNode> WEST = LAB.plan.nodes().subList(3, 5);
   private static final RecordOnCeph RECORD = new RecordOnCeph(LAB);
-  private static final Faults FAULTS = new Faults(LAB);
+  private static final LabFaults FAULTS = new LabFaults(LAB);
 
   /** In what {@code ha-manager forecast} prints. */
   private static final Pattern FORECAST = Pattern.compile("vm:100 .*? on (node[1-9]):");
@@ -124,7 +124,7 @@ class FiveNodesOnTwoSitesTest {
     DiskRecord parted = RECORD.read(NODE4);
     LAB.waitFor("its next records", NODE4, () -> RECORD.later(NODE4, parted.counter() + 100));
     Sites.join();
-    FAULTS.powerOff(WITNESS);
+    FAULTS.cutPower(WITNESS);
     DiskRecord then = RECORD.read(NODE4);
     LAB.waitFor("its next records", NODE4, () -> RECORD.later(NODE4, then.counter() + 100));
     assertThat(RECORD.read(NODE4).boot()).isEqualTo(before.boot());
@@ -171,7 +171,7 @@ class FiveNodesOnTwoSitesTest {
     String place = forecast(NODE4, "east");
     String boot = RECORD.read(NODE4).boot();
     Sites.part(EAST, List.of(NODE4, LAB.node("node5"), WITNESS));
-    EAST.forEach(FAULTS::powerOff);
+    EAST.forEach(FAULTS::cutPower);
     runsAgain(NODE4, place, boot);
     Sites.join();
     EAST.forEach(FAULTS::powerOn);
@@ -184,7 +184,7 @@ class FiveNodesOnTwoSitesTest {
     String place = forecast(NODE1, "west");
     String boot = RECORD.read(NODE1).boot();
     Sites.part(WEST, List.of(NODE1, LAB.node("node2"), LAB.node("node3"), WITNESS));
-    WEST.forEach(FAULTS::powerOff);
+    WEST.forEach(FAULTS::cutPower);
     runsAgain(NODE1, place, boot);
     Sites.join();
     WEST.forEach(FAULTS::powerOn);

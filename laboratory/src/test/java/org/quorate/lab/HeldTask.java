@@ -27,14 +27,16 @@ final class HeldTask {
   /** Enough to halve the longest delay to zero and to aim at the phase's start several times. */
   private static final int AIMS_MAX = 15;
 
+  private static final String API_PID = "$(cat /run/lab/quorate-api.pid)";
+
   /** Started beforehand, so that only a pipe lies between the log line and the signal. */
   private static final String SUSPEND =
       "set "
-          + Faults.API_PID
+          + API_PID
           + "; read now; kill -STOP $1"
           + " && until grep -q '^State:.T' /proc/$1/status; do :; done";
 
-  private static final String RESUME = "kill -CONT " + Faults.API_PID;
+  private static final String RESUME = "kill -CONT " + API_PID;
 
   private final TestLab lab;
   private final LabNode node;

@@ -2,6 +2,7 @@ package org.quorate.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.quorate.lab.cluster.Members;
 import org.quorate.lab.network.Cut;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.process.Waiting;
 import org.quorate.lab.supervisor.Request.Operation;
 import org.quorate.lab.supervisor.SupervisorClient;
 
@@ -45,15 +47,44 @@ final class LabFaults {
 
   /** Cuts the power of a running node, and waits until the others have lost it. */
   void powerOff(LabNode node) {
+    cutPower(node);
+    awaitLossOf(node);
+  }
+
+  /** Cuts the power of a running node; it does not wait for the others to notice. */
+  void cutPower(LabNode node) {
     assertThat(lab.shell.on(node)).as("%s is on before the power cut", node.name()).isTrue();
     var unused = new SupervisorClient(lab.paths).power(Operation.OFF, node);
     assertThat(lab.shell.on(node)).as("%s is on after the power cut", node.name()).isFalse();
-    awaitLossOf(node);
   }
 
   /** Powers a node on; it does not wait for the boot. */
   void powerOn(LabNode node) {
     var unused = new SupervisorClient(lab.paths).power(Operation.ON, node);
+  }
+
+  /** Powers a node on, and waits until it is a member and all daemons answer. */
+  void rejoin(LabNode node) {
+    powerOn(node);
+    awaitAllMembers();
+  }
+
+  /**
+   * Cuts a node's Corosync links and its management network for that long, and until it has lost
+   * quorum; then repairs them and waits for all members.
+   *
+   * @param afterCut runs as soon as the cables are cut
+   * @param beforeRepair runs when the node has lost quorum
+   */
+  void cutOff(LabNode node, Duration duration, Runnable afterCut, Runnable beforeRepair) {
+    Cut management = new Cut(node, Network.MANAGEMENT, false);
+    lab.cuts.add(Stream.concat(allLinks(node), Stream.of(management)).toList());
+    afterCut.run();
+    Waiting.pause(duration);
+    lab.waitFor(node.name() + " to lose quorum", node, () -> !members(node).quorate());
+    beforeRepair.run();
+    lab.cuts.heal(Optional.empty());
+    lab.plan.nodes().forEach(each -> awaitMembers(each, lab.plan.nodes()));
   }
 
   /** Cuts all Corosync links of a node, and waits until the others have lost it. */

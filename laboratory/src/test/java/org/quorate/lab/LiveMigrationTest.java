@@ -63,7 +63,7 @@ class LiveMigrationTest {
 
   private static final NodeShell SHELL = LAB.shell;
   private static final HeartbeatGuest GUEST = LAB.guest();
-  private static final Faults FAULTS = new Faults(LAB);
+  private static final LabFaults FAULTS = new LabFaults(LAB);
 
   /** The guest's boot id when the scenario began. */
   private String boot = "";
@@ -173,8 +173,8 @@ class LiveMigrationTest {
       LabNode from = host();
       LabNode to = other(from);
       String log = run(from, "qm", "migrate", "100", to.name(), "--online");
-      // The guest is paused only for the last pages and the rename: QEMU keeps the downtime limit,
-      // and the target resumes the guest at the first request.
+      // The guest is paused only for the last pages and the rename: QEMU is given the downtime
+      // limit, and the target resumes the guest at the first request.
       assertThat(log)
           .contains("(TLS)", "migration downtime limit: 100 ms")
           .containsSubsequence(
@@ -269,7 +269,7 @@ class LiveMigrationTest {
   void theDeathOfTheSourcesDaemonInTheMiddleEndsTheMigration() {
     LabNode from = host();
     CompletableFuture<Command.Finished> migration = begun(from, other(from));
-    FAULTS.killApi(from);
+    FAULTS.kill(from, "quorate-api");
     assertThat(taskLog(from)).doesNotContain("migration status:");
     assertThat(migration.join().ok()).isFalse();
     waitForOneQemu();
@@ -281,7 +281,7 @@ class LiveMigrationTest {
     LabNode from = host();
     LabNode to = other(from);
     CompletableFuture<Command.Finished> migration = begun(from, to);
-    FAULTS.killApi(to);
+    FAULTS.kill(to, "quorate-api");
     assertStreaming(from);
     assertThat(migration.join().out()).contains("migration finished successfully");
     waitForOneQemu();
@@ -314,7 +314,7 @@ class LiveMigrationTest {
     LabNode to = other(from);
     Optional<HeldTask> task = HeldTask.start(LAB, from, migrate(to), phase, delayMs);
     if (task.isPresent()) {
-      FAULTS.killApi(source ? from : to);
+      FAULTS.kill(source ? from : to, "quorate-api");
       if (!source) {
         task.get().resume();
       }
@@ -332,11 +332,11 @@ class LiveMigrationTest {
   void aNetworkThatIsCutInTheMiddleLeavesTheGuestOnOneSide() {
     LabNode from = host();
     CompletableFuture<Command.Finished> migration = begun(from, other(from));
-    FAULTS.isolate(from);
-    assertStreaming(from);
-    FAULTS.keepIsolated(from, CUT);
-    assertThat(host()).as("without a network it can only be here").isEqualTo(from);
-    FAULTS.heal();
+    FAULTS.cutOff(
+        from,
+        CUT,
+        () -> assertStreaming(from),
+        () -> assertThat(host()).as("without a network it can only be here").isEqualTo(from));
     boolean moved = migration.join().ok(); // a stream may outlive the cut
     waitForOneQemu();
     assertThat(host()).isEqualTo(moved ? other(from) : from);

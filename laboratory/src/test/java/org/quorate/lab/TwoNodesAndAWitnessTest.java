@@ -45,7 +45,7 @@ class TwoNodesAndAWitnessTest {
         "the guest under HA",
         NODE1,
         () -> LAB.run(NODE1, "ha-manager", "status").contains("vm:200 (node2, started)"));
-    new Faults(LAB).powerOff(NODE2);
+    new LabFaults(LAB).cutPower(NODE2);
     LAB.waitFor(
         "the guest on the other host",
         NODE1,

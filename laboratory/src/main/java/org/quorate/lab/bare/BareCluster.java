@@ -104,7 +104,12 @@ public final class BareCluster implements AutoCloseable {
 
   /** Starts Corosync and the daemon on every node, and returns when all are quorate. */
   public void start() {
-    nodes.forEach(BareNode::startCorosync);
+    // Delayed lines are ordinary processes. Real-time Corosyncs that occupy every processor while
+    // they form a ring would starve the lines that they wait for.
+    nodes.forEach(
+        network.hasDelayedLines()
+            ? BareNode::startCorosyncWithoutRealTime
+            : BareNode::startCorosync);
     nodes.forEach(BareNode::startDaemon);
     awaitHealthy();
   }

@@ -110,6 +110,10 @@ public final class BareNetwork {
     }
   }
 
+  boolean hasDelayedLines() {
+    return !lines.isEmpty();
+  }
+
   /** Cuts one link of a node, in addition to what is cut already. */
   public synchronized void cut(int node, int link, Direction direction) {
     cuts.put(new Port(node, link), direction);

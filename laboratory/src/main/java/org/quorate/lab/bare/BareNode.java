@@ -83,6 +83,12 @@ public final class BareNode {
     corosync = start(List.of("corosync", "-f"), corosyncLog(), Map.of());
   }
 
+  /** The same, but Corosync lacks the capability to choose real-time scheduling. */
+  void startCorosyncWithoutRealTime() {
+    List<String> argv = List.of("setpriv", "--bounding-set", "-sys_nice", "corosync", "-f");
+    corosync = start(argv, corosyncLog(), Map.of());
+  }
+
   /** Starts the installed daemon; it does not wait. */
   public void startDaemon() {
     String program = plan.product().resolve("bin/quorate-clusterfs").toString();
