@@ -61,6 +61,16 @@ class FiveNodesOnTwoSitesTest {
   }
 
   private static void everybodyIsBack() {
+    try {
+      awaitEverybody();
+    } catch (LabFailure failure) {
+      String state = "ceph status; ceph health detail; ceph osd dump";
+      LAB.progress.say(LAB.shell.command(NODE4, "sh", "-c", state).run().out());
+      throw failure;
+    }
+  }
+
+  private static void awaitEverybody() {
     LAB.waitFor(
         "the witness's votes", NODE1, () -> says(NODE1, "Total votes:      9", "pvecm", "status"));
     LAB.waitFor(
