@@ -98,7 +98,7 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     await one.getByRole('button', { name: 'Add a witness…' }).click();
     await dialog(one).getByLabel(/The witness/).fill('10.70.3.3');
     await dialog(one).getByRole('button', { name: 'Next' }).click();
-    for (let step = 0; step < 2; step++) {
+    for (let round = 0; round < 2; round++) {
       const command = await dialog(one).getByLabel('Command to run there').inputValue();
       await dialog(one).getByLabel('What it printed').fill(on('node3', command));
       await dialog(one).getByRole('button', { name: 'Next' }).click();
