@@ -237,7 +237,7 @@
         <configuration>
           <argLine>${test.jvm.args} ${test.jvm.speed}</argLine>
           <forkCount>${test.jvms}</forkCount>
-          <groups>none()</groups> <!-- a tag names a suite -->
+          <groups>none() | jazzer</groups> <!-- any other tag names a suite; @FuzzTest brings this one -->
           <reportsDirectory>${test.reports}</reportsDirectory>
           <trimStackTrace>false</trimStackTrace>
           <properties>

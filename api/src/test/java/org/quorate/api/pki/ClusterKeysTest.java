@@ -31,6 +31,8 @@ class ClusterKeysTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final List<String> ADDRESSES = List.of("10.70.3.1", "fd00:0:0:0:0:0:0:1");
 
+  private static final int QUICK_BITS = 1024;
+
   @TempDir private Path directory;
 
   @Test
@@ -79,7 +81,7 @@ class ClusterKeysTest {
       throws Exception {
     Path cluster = directory.resolve("cluster");
     List<Path> clusterWide =
-        new ClusterKeys(cluster, bits -> KeyPairs.rsa(KeyPairs.NODE_BITS))
+        new ClusterKeys(cluster, bits -> KeyPairs.rsa(QUICK_BITS))
             .ensure(new NodeName("member"), ADDRESSES, Instant.now()).stream()
                 .filter(file -> !file.toString().endsWith(".srl"))
                 .toList();
@@ -102,7 +104,7 @@ class ClusterKeysTest {
                         })
                     .doesNotThrowAnyException();
               }
-              return KeyPairs.rsa(KeyPairs.NODE_BITS);
+              return KeyPairs.rsa(QUICK_BITS);
             });
 
     keys.ensure(NODE, ADDRESSES, Instant.now());

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.testing.Suite;
 
 /** Against this machine's kernel: what the thread opens is open in that thread alone. */
+@Tag(Suite.HOSTS)
 class DeviceThreadTest {
   private static final Path SELF = Path.of("/proc/self");
 
   @TempDir Path directory;
 
   @Test
-  @Tag(Suite.HOSTS)
   void noOtherThreadHasItsFilesNorItTheirs() throws IOException {
     assumeThat(Files.isWritable(Path.of("/proc/1/oom_score_adj"))).as("root").isTrue();
     Path device = Files.createFile(directory.resolve("device"));

@@ -1,6 +1,10 @@
 package org.quorate.testing.report;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +12,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
+import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
@@ -30,7 +35,11 @@ record Result(String group, String name, double seconds, Outcome outcome, String
     try {
       var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
       parser.setErrorHandler(new DefaultHandler());
-      cases = parser.parse(report.toFile()).getElementsByTagName("testcase");
+      // Surefire copies these two from a test's output, although XML forbids them.
+      String text =
+          new String(Files.readAllBytes(report), UTF_8).replaceAll("[\\x{FFFE}\\x{FFFF}]", "?");
+      cases =
+          parser.parse(new InputSource(new StringReader(text))).getElementsByTagName("testcase");
     } catch (IOException | SAXException | ParserConfigurationException unreadable) {
       return List.of(failure(report.toString(), "unreadable report: " + unreadable.getMessage()));
     }

@@ -40,6 +40,12 @@ class CountsTest {
   }
 
   @Test
+  void aTestMayPrintAnyCharacter() throws IOException {
+    String printedByTest = Character.toString(0xFFFE) + Character.toString(0xFFFF);
+    assertThat(green(test("<system-out><![CDATA[" + printedByTest + "]]></system-out>"))).isTrue();
+  }
+
+  @Test
   void aTestMaySkipWithoutTheSharedDirectory() throws IOException {
     String skipped = "<skipped><![CDATA[Assumption failed: " + SharedData.ABSENT + "]]></skipped>";
     assertThat(green(PASSED, test(skipped))).isTrue();
