@@ -93,6 +93,11 @@ final class Changes {
     return gate == Gate.FREE;
   }
 
+  /** Whether the leader has opened this round, or the group has no epochs. */
+  boolean areAccepted() {
+    return gate == Gate.OPEN || gate == Gate.FREE;
+  }
+
   boolean areRefused() {
     return gate == Gate.CLOSED;
   }

@@ -190,9 +190,14 @@ public final class GroupMachine implements Participant {
     outgoing.turn(Kind.TURN, turn, round, now);
   }
 
-  /** Whether it is this node's turn, and everything that was ordered before is applied here. */
+  /**
+   * Whether it is this node's turn, and everything that was ordered before is applied here. A turn
+   * in a round that is not open is worthless: the node may be cut off while the majority appends.
+   */
   public boolean hasTurn(Turn turn) {
-    return deferred.size() == 0 && turns.isOn(self, turn, changes.applied());
+    return changes.areAccepted()
+        && deferred.size() == 0
+        && turns.isOn(self, turn, changes.applied());
   }
 
   /** Whatever is to be changed in this turn was sent. */

@@ -49,4 +49,10 @@ class RandomRunsTest {
         .allSatisfy(count -> assertThat(count).isPositive());
     assertThat(faults).as(Seeds.replay(getClass())).hasSize(12);
   }
+
+  /** A node that is cut off appends before it learns that it has no quorum, and then returns. */
+  @Test
+  void anAppendOfAnIsolatedNodeOverwritesNoAcknowledgedLine() {
+    assertThat(Run.of(2_151_616_965_808L).violation()).isEmpty();
+  }
 }
