@@ -134,7 +134,7 @@ class CheckScriptTest {
     return run("./check --changed --list")
         .output()
         .lines()
-        .filter(line -> line.matches("[a-z-]+ +\\d+ .*"))
+        .filter(line -> line.matches("[a-z-]+ +[\\d?]+ .*"))
         .map(line -> line.split(" ")[0])
         .toList();
   }
