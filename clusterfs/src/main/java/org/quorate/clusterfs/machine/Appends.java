@@ -53,9 +53,13 @@ final class Appends {
 
   /** The WRITE that appends to what is there now. */
   static TreeMessage.Write write(Operation.Append append, Tree tree) {
-    Entry entry = tree.find(append.path());
+    return write(append.path(), append.bytes(), tree);
+  }
+
+  static TreeMessage.Write write(String path, byte[] bytes, Tree tree) {
+    Entry entry = tree.find(path);
     int end = entry == null ? 0 : entry.data().length;
-    return new TreeMessage.Write(append.path(), end, append.bytes(), false);
+    return new TreeMessage.Write(path, end, bytes, false);
   }
 
   /** Asks for turns, and sends what has its turn. */
@@ -74,7 +78,7 @@ final class Appends {
           } else if (group.hasTurn(own.turn(id))) {
             own.sent = true;
             TreeMessage.Write write = write(own.what, tree);
-            group.request(id, write.subtype(), write.encode(), now);
+            group.append(id, write.subtype(), write.encode(), now);
             group.endTurn(own.turn(id), now);
           }
         });

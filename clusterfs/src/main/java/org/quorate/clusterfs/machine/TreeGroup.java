@@ -261,6 +261,16 @@ final class TreeGroup implements Application {
   }
 
   @Override
+  public Message.Normal atCurrentEnd(Message.Normal append) {
+    if (!(TreeMessage.parse(append.subtype(), append.payload()) instanceof TreeMessage.Write old)) {
+      throw new InvalidInput("a message that is listed as an append is not a WRITE");
+    }
+    byte[] payload = Appends.write(old.path(), old.data(), tree).encode();
+    return new Message.Normal(
+        append.subtype(), append.protocolVersion(), append.time(), append.count(), payload);
+  }
+
+  @Override
   public Optional<Digest> checksum() {
     return Optional.of(tree.checksum());
   }

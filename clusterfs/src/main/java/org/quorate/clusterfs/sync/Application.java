@@ -71,6 +71,11 @@ public interface Application {
   /** An ordered message of any member. */
   Delivery deliver(Member sender, Message.Normal message, Now now);
 
+  /** A delayed append, with the offset at which its file ends now. */
+  default Message.Normal atCurrentEnd(Message.Normal append) {
+    return append;
+  }
+
   /** What members compare every hour, if they do. */
   Optional<Digest> checksum();
 

@@ -6,6 +6,7 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.sync.Backlog.LeaderDecision;
 import org.quorate.clusterfs.sync.MessageQueue.Queued;
+import org.quorate.clusterfs.wire.Message;
 import org.quorate.model.InvalidInput;
 
 /**
@@ -23,6 +24,8 @@ final class Changes {
 
     boolean isLeader();
 
+    int memberCount();
+
     void tellOrder(Place upTo, Now now);
 
     void sendAgain(Sent sent, Now now);
@@ -35,6 +38,7 @@ final class Changes {
   private final Member self;
   private final Application application;
   private final Requests requests;
+  private final DelayedAppends delayed;
   private final Machine machine;
 
   /** The round's changes that are not applied; emptied when the round ends. */
@@ -52,10 +56,16 @@ final class Changes {
    */
   private Optional<Long> strayedMillis = Optional.empty();
 
-  Changes(Member self, Application application, Requests requests, Machine machine) {
+  Changes(
+      Member self,
+      Application application,
+      Requests requests,
+      DelayedAppends delayed,
+      Machine machine) {
     this.self = self;
     this.application = application;
     this.requests = requests;
+    this.delayed = delayed;
     this.machine = machine;
   }
 
@@ -177,12 +187,17 @@ final class Changes {
   private void apply(Queued queued, Now now) {
     Application.Delivery delivery;
     try {
-      delivery = application.deliver(queued.sender(), queued.message(), now);
+      Message.Normal message =
+          delayed.includes(queued, machine.memberCount())
+              ? application.atCurrentEnd(queued.message())
+              : queued.message();
+      delivery = application.deliver(queued.sender(), message, now);
     } catch (InvalidInput refused) { // also of a queued message, whose round just ended
       machine.leave(refused.getMessage() + ", from node " + queued.sender().nodeid());
       return;
     }
     if (queued.sender().equals(self)) {
+      delayed.applied(queued.message().count());
       requests.delivered(queued.message().count(), delivery.outcome());
     }
     delivery.leave().ifPresent(machine::leave);

@@ -10,6 +10,7 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.sync.Backlog.LeaderDecision;
 import org.quorate.clusterfs.sync.MessageQueue.Queued;
+import org.quorate.clusterfs.wire.AppendCounts;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.EpochMessage.Kind;
 import org.quorate.clusterfs.wire.Header;
@@ -90,6 +91,8 @@ public final class GroupMachine implements Participant {
   /** Who may append next. Begins anew with each round. */
   private final Turns turns = new Turns();
 
+  private final DelayedAppends delayed = new DelayedAppends();
+
   /** The hourly comparison; a membership change breaks it off. */
   private final Verification verification = new Verification();
 
@@ -137,7 +140,7 @@ public final class GroupMachine implements Participant {
     this.members = new Members(self);
     this.requests = new Requests(outcomes);
     this.deferred = new Deferred(self, requests);
-    this.changes = new Changes(self, application, requests, new ForChanges());
+    this.changes = new Changes(self, application, requests, delayed, new ForChanges());
   }
 
   @Override
@@ -198,6 +201,12 @@ public final class GroupMachine implements Participant {
     return changes.areAccepted()
         && deferred.size() == 0
         && turns.isOn(self, turn, changes.applied());
+  }
+
+  /** Like {@link #request}, for a WRITE at the end of a file, in this node's turn. */
+  public void append(long id, int subtype, byte[] payload, Now now) {
+    delayed.sent(outgoing.nextCount());
+    request(id, subtype, payload, now);
   }
 
   /** Whatever is to be changed in this turn was sent. */
@@ -288,6 +297,7 @@ public final class GroupMachine implements Participant {
     round = new RoundId(++rounds, (int) now.wallSeconds(), self.nodeid(), self.pid());
     verification.forget();
     turns.forget();
+    delayed.forgetLists();
     changes.end();
     if (!members.areAllIn(memberList)) {
       deferred.doubtOwn();
@@ -321,6 +331,7 @@ public final class GroupMachine implements Participant {
   private void alone(Now now) {
     Optional<byte[]> past = application.past();
     if (past.isPresent()) {
+      delayed.list(self, delayed.own());
       members.tellPast(self, past.get());
       members.tellState(self, application.state());
       compare(now);
@@ -378,6 +389,11 @@ public final class GroupMachine implements Participant {
           members.tellPast(sender, message.payload());
         }
       }
+      case APPENDS -> {
+        if (mode == Mode.START_SYNC) {
+          AppendCounts.parse(message.payload()).ifPresent(counts -> delayed.list(sender, counts));
+        }
+      }
       case OPEN -> hear(sender, new LeaderDecision.Pass(Gate.OPEN, message.payload()), now);
       case CLOSED -> hear(sender, new LeaderDecision.Pass(Gate.CLOSED, message.payload()), now);
       case ORDER -> {
@@ -419,7 +435,12 @@ public final class GroupMachine implements Participant {
     }
     round = start.round();
     members.ask();
-    application.past().ifPresent(past -> outgoing.past(past, round, now));
+    delayed.forgetLists();
+    Optional<byte[]> past = application.past();
+    if (past.isPresent()) {
+      outgoing.appends(delayed.own(), round, now);
+      outgoing.past(past.get(), round, now);
+    }
     outgoing.state(application.state(), round, now);
   }
 
@@ -589,6 +610,11 @@ public final class GroupMachine implements Participant {
     @Override
     public boolean isLeader() {
       return members.amLeader();
+    }
+
+    @Override
+    public int memberCount() {
+      return members.size();
     }
 
     @Override

@@ -6,6 +6,7 @@ import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.Digest;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Now;
+import org.quorate.clusterfs.wire.AppendCounts;
 import org.quorate.clusterfs.wire.Encoded;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.EpochMessage.Kind;
@@ -49,6 +50,10 @@ final class Outgoing {
 
   void past(byte[] past, RoundId round, Now now) {
     say(new EpochMessage(Kind.STATE, now.wallSeconds(), round, past));
+  }
+
+  void appends(AppendCounts inFlight, RoundId round, Now now) {
+    say(new EpochMessage(Kind.APPENDS, now.wallSeconds(), round, inFlight.encode()));
   }
 
   void state(byte[] state, RoundId round, Now now) {

@@ -26,7 +26,9 @@ public record EpochMessage(Kind kind, long time, RoundId round, byte[] payload) 
     /** A member wants to append to a file; {@link Turn}. */
     TURN(0x5105),
     /** It has sent what it appends, or wants to no more. */
-    TURN_OVER(0x5106);
+    TURN_OVER(0x5106),
+    /** Sent before a member's STATE: its appends of earlier rounds; {@link AppendCounts}. */
+    APPENDS(0x5107);
 
     private final int type;
 

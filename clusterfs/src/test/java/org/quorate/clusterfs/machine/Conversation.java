@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.machine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.quorate.clusterfs.ClusterNode;
 import org.quorate.clusterfs.Command;
+import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Identity;
 import org.quorate.clusterfs.Input;
@@ -110,6 +113,55 @@ final class Conversation {
       groups.get(group).remove(member(node));
       coming.add(new Delivery.Membership(group, List.of()));
     }
+  }
+
+  /**
+   * A node's Corosync freezes while {@code meanwhile} happens to the others. Its queued messages
+   * are delivered after it has rejoined.
+   */
+  void freeze(int node, Runnable meanwhile) {
+    ClusterFs frozen = machines.get(node);
+    List<Delivery> queued =
+        coming.stream()
+            .filter(next -> next instanceof Delivery.Said s && s.sender().equals(member(node)))
+            .toList();
+    lose(node);
+    meanwhile.run();
+    machines.put(node, frozen);
+    count();
+    for (Group group : Group.values()) {
+      groups.get(group).add(member(node));
+      coming.add(new Delivery.Membership(group, List.of(member(node))));
+    }
+    coming.addAll(queued);
+  }
+
+  /** Drops the queued messages of a node that are described by this text. */
+  void drop(int node, String start) {
+    coming.removeIf(next -> says(next, node, start));
+  }
+
+  /** Goes on until a node has sent such a message, which is not delivered yet. */
+  void untilSent(int node, String start) {
+    while (coming.stream().noneMatch(next -> says(next, node, start))) {
+      next();
+    }
+  }
+
+  private static boolean says(Delivery next, int node, String start) {
+    return next instanceof Delivery.Said(Group group, Member sender, byte[] message)
+        && group == Group.DCDB
+        && sender.equals(member(node))
+        && Words.of(group, message).startsWith(start);
+  }
+
+  /** The content of a file on each running node. */
+  List<String> contents(String path) throws FsException {
+    List<String> contents = new ArrayList<>();
+    for (ClusterFs machine : machines.values()) {
+      contents.add(new String(machine.view().read(path), UTF_8));
+    }
+    return contents;
   }
 
   /** Corosync tells everybody who is there. */

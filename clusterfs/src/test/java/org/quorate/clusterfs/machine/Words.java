@@ -7,6 +7,7 @@ import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.epoch.EpochWords;
 import org.quorate.clusterfs.sync.OrderWords;
+import org.quorate.clusterfs.wire.AppendCounts;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.Index;
 import org.quorate.clusterfs.wire.Message;
@@ -32,6 +33,7 @@ final class Words {
   private static String of(EpochMessage message) {
     return switch (message.kind()) {
       case STATE -> EpochWords.past(message.payload());
+      case APPENDS -> "APPENDS " + AppendCounts.parse(message.payload()).orElseThrow().counts();
       case OPEN -> EpochWords.opening(message.payload());
       case CLOSED -> "CLOSED";
       case ORDER -> OrderWords.order(message.payload());
