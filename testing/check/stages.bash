@@ -57,15 +57,20 @@ require_reports() { # source files
 modules_of() { printf '%s\n' "$@" | cut -d / -f 1 | sort -u | paste -sd ,; }
 classes_of() { printf '%s\n' "$@" | sed 's#.*/src/test/java/##' | paste -sd ,; }
 
-# The Java tests with a tag, one class at a time.
-tagged_tests() { # tag, Maven options
-  local tag=$1 sources code=0
+# Runs test classes and fails unless each of them left a report.
+test_classes() { # source files (one per line), Maven options
+  local sources code=0
+  mapfile -t sources < <(grep . <<<"$1")
   shift
-  mapfile -t sources < <(tagged_sources "$tag")
-  maven_tests -Dsuite="$tag" -pl "$(modules_of "${sources[@]}")" -am \
+  [ ${#sources[@]} = 0 ] || maven_tests -pl "$(modules_of "${sources[@]}")" -am \
     -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false "$@" || code=$?
   require_reports "${sources[@]}"
   return $code
+}
+
+# The Java tests with a tag, one class at a time.
+tagged_tests() { # tag, Maven options
+  test_classes "$(tagged_sources "$1")" -Dsuite="$1" "${@:2}"
 }
 
 # What a lab logged when its test failed; the first failure tends to explain the others.

@@ -38,11 +38,8 @@ with_other_qemu() {
   local qemu sources
   qemu=$(bin/fetch-qemu)
   "$qemu" --version | sed -n 1p
-  mapfile -t sources < <(tagged_sources other-qemu)
-  sources+=(guest/src/test/java/org/quorate/guest/{RunningGuest,PublishedConfigs}Test.java)
-  maven_tests -Dsuite='guests | other-qemu' -pl guest -am -Dqemu="$qemu" \
-    -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false
-  require_reports "${sources[@]}"
+  sources=$(tagged_sources other-qemu; ls guest/src/test/java/org/quorate/guest/{RunningGuest,PublishedConfigs}Test.java)
+  test_classes "$sources" -Dsuite='guests | other-qemu' -Dqemu="$qemu"
 }
 suite_guests() {
   prepare lab
@@ -78,14 +75,10 @@ suite_disk_moves() {
   tagged disk-moves
 }
 
-storage_contract_on_rbd() {
-  maven_tests -pl storage -am -Djvm="$PWD/storage/src/test/with-ceph/bin/java" \
-    -Dtest=StorageContractTest -Dsurefire.failIfNoSpecifiedTests=false
-  require_reports storage/src/test/java/org/quorate/storage/StorageContractTest.java
-}
 suite_rbd() {
   prepare unit ceph
-  stage "the storage contract on a real RBD pool" storage_contract_on_rbd
+  stage "the storage contract on a real RBD pool" test_classes \
+    storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/storage/src/test/with-ceph/bin/java"
 }
 
 suite_ceph() {
@@ -127,11 +120,7 @@ suite_beside() {
 }
 
 seeded_tests() {
-  local sources
-  mapfile -t sources < <(grep -rlE --include='*Test.java' 'Seeds\.ofRun|@Property\b' -- */src/test/java |
-    xargs grep -L '^@Tag(')
-  maven_tests -T 2 -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false
-  require_reports "${sources[@]}"
+  test_classes "$(grep -rlE --include='*Test.java' 'Seeds\.ofRun|@Property\b' -- */src/test/java | xargs grep -L '^@Tag(')" -T 2
 }
 fresh_seed() { echo "${seed:-$((SRANDOM * 1000))}"; }
 simulate() { # simulator
