@@ -15,13 +15,21 @@ public interface Programs {
   /** The host's own. */
   Programs REAL =
       argv -> {
-        Program.Result result = Whole.get(() -> Program.run(argv, LIMIT));
+        Program.Result result = Whole.get(() -> Program.run(argv, limitOf(argv)));
         if (result.exitCode() != 0) {
           throw new IOException(
               argv.getFirst() + " failed: " + result.errors().replaceAll("\\s*\\R\\s*", "; "));
         }
         return result.output();
       };
+
+  /**
+   * ceph-volume formats or wipes whole disks in many steps. Killed in between, it leaves half an
+   * OSD, so its limit only ends a run that hangs.
+   */
+  static Duration limitOf(List<String> argv) {
+    return argv.getFirst().equals("ceph-volume") ? Duration.ofHours(6) : LIMIT;
+  }
 
   /**
    * @return what the program wrote
