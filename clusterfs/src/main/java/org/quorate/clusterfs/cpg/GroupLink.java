@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Member;
+import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.cpg.Cpg;
 import org.quorate.corosync.cpg.CpgChange;
@@ -134,6 +135,11 @@ final class GroupLink implements AutoCloseable {
     if (now == null || now.mcast(message) == SendOutcome.BUSY) {
       outbox.cameBack();
       events.notSent(group, connection, message);
+      if (group == Group.DCDB && EpochMessage.parse(message).isPresent()) {
+        // The machine leaves the group now. A STATE that is queued behind this message must not
+        // go out first: the others would take this node for an older release, or for pmxcfs.
+        disconnect();
+      }
     }
   }
 

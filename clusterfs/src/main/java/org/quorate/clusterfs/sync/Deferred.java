@@ -16,7 +16,7 @@ final class Deferred {
   private final MessageQueue queue = new MessageQueue();
 
   /**
-   * Counts of this node's own messages whose callers were told "unknown": not to be sent again.
+   * Counts of this node's own messages that may have been applied elsewhere: not to be sent again.
    * Cleared when the queue is sent again or forgotten.
    */
   private final Set<Long> doubted = new HashSet<>();
@@ -37,10 +37,12 @@ final class Deferred {
   /**
    * A member that left may already have applied these messages. Their outcome is unknown: callers
    * are told so, and the messages are not sent again.
+   *
+   * @param repeatable applying a message twice does no harm, so those without a caller are resent
    */
-  void doubtOwn() {
+  void doubtOwn(boolean repeatable) {
     for (long count : queue.countsOf(self)) {
-      if (requests.unknown(count)) {
+      if (requests.unknown(count) || !repeatable) {
         doubted.add(count);
       }
     }

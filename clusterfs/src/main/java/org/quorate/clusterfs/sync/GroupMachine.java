@@ -300,7 +300,7 @@ public final class GroupMachine implements Participant {
     delayed.forgetLists();
     changes.end();
     if (!members.areAllIn(memberList)) {
-      deferred.doubtOwn();
+      deferred.doubtOwn(group != Group.DCDB);
     }
     members.become(memberList);
     if (!members.include(self)) {

@@ -91,6 +91,21 @@ class OrderTest {
   }
 
   @Test
+  void aChangeThatALostMemberMayHaveAppliedIsNotSentAgainEvenIfNobodyWaitsForIt() {
+    machine.change(List.of(SELF, LEADER, THIRD), List.of(), NOW);
+    byte[] abandoned = new Message.Normal(7, 1, 1000, 1, NOTHING).encode();
+    from(SELF, abandoned);
+    machine.change(List.of(SELF, THIRD), List.of(), NOW);
+    commands.clear();
+    machine.change(List.of(SELF, LEADER, THIRD), List.of(LEADER), NOW);
+    assertThat(commands)
+        .filteredOn(Command.Multicast.class::isInstance)
+        .extracting(command -> Message.parse(((Command.Multicast) command).message()))
+        .singleElement()
+        .isInstanceOf(Message.SyncStart.class);
+  }
+
+  @Test
   void whatStandsBehindAMissingMessageIsNeverApplied() {
     Place leaders = placeAfter(placeAfter(Place.START, LEADER, 1), THIRD, 1);
     change(THIRD, 1);
