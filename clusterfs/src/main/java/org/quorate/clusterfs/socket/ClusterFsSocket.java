@@ -223,7 +223,13 @@ public final class ClusterFsSocket implements AutoCloseable {
   public void close() throws IOException {
     server.close();
     for (SocketChannel peer : open) {
-      peer.close();
+      try (peer) {
+        // close() alone takes effect only when the peer's virtual thread next runs. Until then
+        // the client would take its kept connection for alive and send a request into it.
+        peer.shutdownOutput();
+      } catch (IOException gone) {
+        LOG.debug("a peer left", gone);
+      }
     }
     Files.deleteIfExists(path);
   }

@@ -187,9 +187,11 @@ class ClusterFsSocketTest {
     for (int request = 0; request < 2000; request++) {
       assertThat(client.history("storage.cfg", 1)).containsExactly(CHANGE);
     }
-    socket.close();
-    listen();
-    assertThat(client.history("storage.cfg", 1)).containsExactly(CHANGE);
+    for (int restart = 0; restart < 200; restart++) {
+      socket.close();
+      listen();
+      assertThat(client.history("storage.cfg", 1)).containsExactly(CHANGE);
+    }
   }
 
   @Test
