@@ -47,6 +47,12 @@ class RandomRunsTest {
     assertThat(faults).as(Seeds.replay(getClass())).hasSize(KINDS_OF_FAULTS);
   }
 
+  /** The storage of the nearer node came back while it was off, and it has not reported that. */
+  @Test
+  void aRecoveryMayAvoidANodeWhoseLastReportWasAMissingStorage() {
+    assertThat(Run.of(1_203_255_281_283L).violation()).isEmpty();
+  }
+
   private static void fail(Run.Report report) {
     throw new AssertionError(
         "seed %d: %s%n%s%nrepeat it with: %s"

@@ -62,6 +62,9 @@ public final class SimNode {
   /** When the storage came back here; what others know of it is older by some seconds. */
   private long storageBackMs = Long.MIN_VALUE / 2;
 
+  /** Its last report said that the storage is away; the others keep that over its reboot. */
+  private boolean reportedAway;
+
   /** Guests whose process waits for the storage, and whether it was killed meanwhile. */
   private final Map<ServiceId, Boolean> stuck = new HashMap<>();
 
@@ -385,9 +388,17 @@ public final class SimNode {
     return storageAway;
   }
 
+  /** The node published the state of its storage, which it cannot do while off or inquorate. */
+  void reportedStorage(boolean away) {
+    if (reportedAway && !away) {
+      storageBackMs = world.schedule.nowMs();
+    }
+    reportedAway = away;
+  }
+
   /** Whether others may think that the storage is away from here. */
   public boolean mayLackStorage() {
-    return storageAway || world.schedule.nowMs() - storageBackMs < STORAGE_TOLD_MS;
+    return storageAway || reportedAway || world.schedule.nowMs() - storageBackMs < STORAGE_TOLD_MS;
   }
 
   boolean runs(HaProcess one) {

@@ -56,7 +56,10 @@ final class StorageLoop {
 
   private void round() {
     boolean away = self.lacksStorage();
-    self.storageValues.show(new StorageAbsences(away ? Map.of(STORAGE, 0L) : Map.of()).text());
+    if (self.storageValues.show(
+        new StorageAbsences(away ? Map.of(STORAGE, 0L) : Map.of()).text())) {
+      self.reportedStorage(away);
+    }
     Map<ServiceId, StorageWatch.Impaired> impaired =
         away && self.quorate()
             ? lrm.lastRound()
