@@ -53,6 +53,12 @@ class RandomRunsTest {
     assertThat(Run.of(1_203_255_281_283L).violation()).isEmpty();
   }
 
+  /** HA is disarmed and armed again while the LRM of a waiting guest is paused. */
+  @Test
+  void aStartOrderTimeoutRunsOnOverAFreezeThatTheNodeNeverSaw() {
+    assertThat(Run.of(1_829_837_545_329L).violation()).isEmpty();
+  }
+
   private static void fail(Run.Report report) {
     throw new AssertionError(
         "seed %d: %s%n%s%nrepeat it with: %s"

@@ -46,9 +46,12 @@ public final class StartOrderHolds extends Invariant {
       return untilMs == Life.OPEN && node.equals(service.node());
     }
 
-    Wanted again(NodeName there, long nowMs) {
-      boolean unseen = node.equals(there) && nowMs - untilMs < UNSEEN_MAX_MS;
-      return new Wanted(there, unseen ? sinceMs : nowMs, Life.OPEN);
+    /** The wait goes on if the LRM may have missed the break: it was short, or the LRM stalled. */
+    Wanted again(SimNode there, long nowMs) {
+      boolean unseen =
+          node.equals(there.name)
+              && (nowMs - untilMs < UNSEEN_MAX_MS || !there.writes(UNSEEN_MAX_MS));
+      return new Wanted(there.name, unseen ? sinceMs : nowMs, Life.OPEN);
     }
   }
 
@@ -66,7 +69,8 @@ public final class StartOrderHolds extends Invariant {
               boolean started = service.state() == ServiceState.STARTED;
               if (started && (before == null || !before.is(service))) {
                 Wanted none = new Wanted(service.node(), now, now);
-                wanted.put(sid, (before == null ? none : before).again(service.node(), now));
+                SimNode there = world.node(service.node());
+                wanted.put(sid, (before == null ? none : before).again(there, now));
               } else if (!started && before != null && before.untilMs() == Life.OPEN) {
                 wanted.put(sid, new Wanted(before.node(), before.sinceMs(), now));
               }
