@@ -133,7 +133,6 @@ class SuitesTest {
         .containsExactlyInAnyOrderElementsOf(
             found(Pattern.compile("(?m)^suite_(\\w+)\\(\\)"), stages()));
     assertThat(suites)
-        .filteredOn(row -> !row[1].equals("?"))
         .allSatisfy(row -> assertThat(Integer.parseInt(row[1])).isBetween(1, MINUTES_MAX));
   }
 
