@@ -16,7 +16,8 @@ import org.quorate.clusterfs.wire.RoundId;
  * @param past of the leader, whose tree all take over
  * @param start the version of that tree
  * @param inherits all that took part in the last known epoch are here
- * @param unbroken one of them took part in it and had quorum ever since
+ * @param unbroken the leader took part in it and had quorum ever since. Another member's claim does
+ *     not count: it may hear of a lost quorum only after it has told its past
  */
 record Round(
     RoundId id,
@@ -43,7 +44,7 @@ record Round(
         past,
         start,
         !first && nodeids(members).containsAll(past.eras().getLast().nodeids()),
-        !first && told.values().stream().anyMatch(state -> state.continues(past.eras().getLast())));
+        !first && leader != null && leader.continues(past.eras().getLast()));
   }
 
   static Set<Integer> nodeids(Set<Member> members) {

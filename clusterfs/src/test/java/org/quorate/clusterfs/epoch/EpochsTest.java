@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.Member;
@@ -320,9 +322,10 @@ class EpochsTest extends EpochsStage {
     assertThat(announced()).last().isEqualTo(EpochMessage.Kind.OPEN);
   }
 
-  /** A forced witness has two votes beside three nodes. */
-  @Test
-  void twoOfThreeNodesWaitForTheOneThatMayHaveGoneOnWithTheDevice() {
+  /** A forced witness has two votes beside three nodes. Node 2 may hear late of the lost quorum. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void twoOfThreeNodesWaitForTheOneThatMayHaveGoneOnWithTheDevice(boolean twoHearsLate) {
     TreeMap<Integer, Integer> all = new TreeMap<>(Map.of(1, 1, 2, 1, 3, 1));
     quorum(new Votes(5, 3, 2, 5, all));
     RoundId three = round(SELF, TWO, THREE);
@@ -331,7 +334,7 @@ class EpochsTest extends EpochsStage {
     open();
     epochs.quorum(false, true, NOW);
     quorum(new Votes(5, 3, 2, 5, new TreeMap<>(Map.of(1, 1, 2, 1))));
-    RoundId two = round(epochs.record(), false, SELF, TWO);
+    RoundId two = round(epochs.record(), twoHearsLate, SELF, TWO);
     says(TWO, two, epochs.record().promised(), Ack.NOTHING);
     assertThat(announced()).last().isEqualTo(EpochMessage.Kind.CLOSED);
     assertThat(epochs.durability(true).because()).contains("nodes [3] may hold changes");

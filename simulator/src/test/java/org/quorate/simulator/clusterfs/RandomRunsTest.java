@@ -50,6 +50,12 @@ class RandomRunsTest {
     assertThat(faults).as(Seeds.replay(getClass())).hasSize(12);
   }
 
+  /** The quorum device's vote moves between two sides, and a member hears of its loss late. */
+  @Test
+  void aMemberThatHearsLateOfALostQuorumDoesNotVouchForItsSide() {
+    assertThat(Run.of(1_896_748_427_160L).violation()).isEmpty();
+  }
+
   /** A node that is cut off appends before it learns that it has no quorum, and then returns. */
   @Test
   void anAppendOfAnIsolatedNodeOverwritesNoAcknowledgedLine() {
