@@ -173,7 +173,6 @@ import org.slf4j.LoggerFactory;
 
 /** The daemon quorate-api. */
 public final class ApiDaemon implements AutoCloseable {
-  private static final int ROOT_UID = 0;
   private static final int SYSLOG_INFO = 6;
   private static final int SYSLOG_ERROR = 3;
 
@@ -488,7 +487,12 @@ public final class ApiDaemon implements AutoCloseable {
     cephMonitors.start();
     local =
         LocalServer.start(
-            settings.localSocket(), ROOT_UID, settings.node(), table, dispatcher, commands());
+            settings.localSocket(), ownUid(), settings.node(), table, dispatcher, commands());
+  }
+
+  /** Root on a host. Only this user may use the local socket. */
+  private static int ownUid() throws IOException {
+    return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
   }
 
   /**

@@ -58,7 +58,7 @@ public final class LocalServer implements AutoCloseable {
   /**
    * Starts listening; a socket file left by a dead daemon is replaced.
    *
-   * @param uid the user who may connect: 0
+   * @param uid the user who may connect: the daemon's own, which is root on a host
    */
   public static LocalServer start(
       Path path,
