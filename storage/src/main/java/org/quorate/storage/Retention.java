@@ -82,8 +82,9 @@ public record Retention(Map<Rule, Integer> counts) {
                 + Quoted.of(part.getKey() + "=" + part.getValue())
                 + "' does not say what is kept: use keep-last=3,keep-daily=7, or keep-all=1");
       }
-      if (!part.getValue().equals("0")) {
-        counts.put(rule, Integer.parseInt(part.getValue()));
+      int count = Integer.parseInt(part.getValue());
+      if (count > 0) {
+        counts.put(rule, count);
       }
     }
     if (all && !counts.isEmpty()) {

@@ -42,7 +42,11 @@ class RetentionTest {
     List<LocalDateTime> backups = everyTwelveHours(5);
     assertThat(kept("", backups)).hasSize(5);
     assertThat(kept("keep-all=1", backups)).hasSize(5);
-    assertThat(kept("keep-last=0", backups)).hasSize(5);
+    for (Retention.Rule rule : Retention.Rule.values()) {
+      for (String zero : List.of("0", "00", "000000")) {
+        assertThat(kept(rule.word() + "=" + zero, backups)).as("%s=%s", rule, zero).hasSize(5);
+      }
+    }
   }
 
   @Test
