@@ -1,6 +1,7 @@
 package org.quorate.fencing.storage;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -171,9 +173,7 @@ public final class CephBlocklist implements StorageFence {
   }
 
   private Set<String> ownBlocked() throws IOException {
-    Set<String> blocked = blocked();
-    blocked.retainAll(ownAddresses());
-    return blocked;
+    return among(blocked(), ownAddresses());
   }
 
   @Override
@@ -183,14 +183,27 @@ public final class CephBlocklist implements StorageFence {
     }
   }
 
-  private static Set<String> ownAddresses() throws IOException {
-    Set<String> own = new TreeSet<>();
-    for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
-      device
-          .inetAddresses()
-          .map(address -> address.getHostAddress().replaceFirst("%.*", ""))
-          .forEach(address -> own.add(address.contains(":") ? "[" + address + "]" : address));
+  /**
+   * Those of Ceph's addresses that are in {@code own}. Texts cannot be compared: Ceph writes {@code
+   * [::1]}, and Java {@code 0:0:0:0:0:0:0:1}.
+   */
+  static Set<String> among(Set<String> addresses, Set<InetAddress> own) {
+    Set<String> found = new TreeSet<>();
+    for (String address : addresses) {
+      try {
+        if (own.contains(InetAddress.ofLiteral(address))) {
+          found.add(address);
+        }
+      } catch (IllegalArgumentException notAnAddress) {
+        // An entry that is not an IP address is not this host's.
+      }
     }
-    return own;
+    return found;
+  }
+
+  private static Set<InetAddress> ownAddresses() throws IOException {
+    return NetworkInterface.networkInterfaces()
+        .flatMap(NetworkInterface::inetAddresses)
+        .collect(Collectors.toSet());
   }
 }

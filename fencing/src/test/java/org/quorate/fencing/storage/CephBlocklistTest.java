@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -84,6 +85,13 @@ class CephBlocklistTest {
     assertThatThrownBy(() -> ceph.refuse("node9", Set.of()))
         .hasMessageContaining("no OSD or monitor tells the address of node9");
     assertThat(changed).isEmpty();
+  }
+
+  @Test
+  void anIpv6AddressIsRecognizedInCephsShortForm() {
+    Set<InetAddress> own = Set.of(InetAddress.ofLiteral("fd00:0:0:0:0:0:0:2"));
+    assertThat(CephBlocklist.among(Set.of("[fd00::2]", "[fd00::20]", "10.0.0.2", "-"), own))
+        .containsExactly("[fd00::2]");
   }
 
   @Test
