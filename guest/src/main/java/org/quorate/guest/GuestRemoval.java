@@ -17,6 +17,14 @@ final class GuestRemoval {
     this.at = at;
   }
 
+  /** Refuses an action that would remove a protected guest's disks. */
+  static void requireUnprotected(VmId vmid, VmConfig config, String action) {
+    if (config.isOn("protection")) {
+      throw new Refused(
+          "VM " + vmid + " is protected: set its option 'protection' to 0 to " + action + " it");
+    }
+  }
+
   /** As {@link Guests#destroy(VmId, boolean, boolean, Guests.Farewell, Progress)}. */
   void destroy(
       VmId vmid, boolean unreferenced, boolean ignoreLock, Guests.Farewell first, Progress progress)
@@ -24,10 +32,7 @@ final class GuestRemoval {
     try (GuestLocks.Held held = at.lock(vmid)) {
       VmConfig config = at.config(vmid);
       Workplace.requireUnlocked(vmid, config, ignoreLock);
-      if (config.get("protection").filter("1"::equals).isPresent()) {
-        throw new Refused(
-            "VM " + vmid + " is protected: set its option 'protection' to 0 to destroy it");
-      }
+      requireUnprotected(vmid, config, "destroy");
       if (at.process(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: stop it before destroying it");
       }

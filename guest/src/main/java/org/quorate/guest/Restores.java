@@ -85,6 +85,7 @@ public final class Restores {
       }
       VmConfig there = at.config(vmid);
       Workplace.requireUnlocked(vmid, there, false);
+      GuestRemoval.requireUnprotected(vmid, there, "replace");
       new GuestDisks(at).requireNoNeed(GuestDisks.owned(vmid, there));
       if (at.process(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down to replace it");

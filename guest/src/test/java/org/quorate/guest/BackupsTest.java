@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.StorageId;
@@ -125,6 +127,21 @@ class BackupsTest {
   private static Clones.Wish wish(VmId vmid, boolean full) {
     Optional<String> same = Optional.empty();
     return new Clones.Wish(vmid, same, same, same, Optional.empty(), Optional.empty(), full);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "yes", "ON", "true"})
+  void aProtectedGuestIsNeitherReplacedNorDestroyed(String spelling) throws Exception {
+    Path archive = saved("");
+    io(disk(VM, "scsi0"), "qcow2", "write -P 9 1M 64k");
+    Path file = dir.resolve("pve/nodes/node1/qemu-server/" + VM + ".conf");
+    Files.writeString(file, Files.readString(file) + "protection: " + spelling + "\n");
+    Restores.Wish replace = new Restores.Wish(Optional.empty(), true, false);
+    assertThatThrownBy(() -> node.guests.restores().restore(archive, VM, replace, Progress.SILENT))
+        .hasMessage("VM 900102 is protected: set its option 'protection' to 0 to replace it");
+    assertThatThrownBy(() -> node.guests.destroy(VM, true, false, Progress.SILENT))
+        .hasMessageContaining("is protected");
+    io(disk(VM, "scsi0"), "qcow2", "read -P 9 1M 64k");
   }
 
   @Test

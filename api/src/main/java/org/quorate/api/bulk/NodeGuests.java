@@ -83,13 +83,9 @@ public final class NodeGuests {
 
   private boolean isWanted(VmId vmid, VmConfig config, Selection selection) throws IOException {
     return selection.has(vmid)
-        && (selection.anyway() || is(config, "onboot"))
-        && !is(config, "template")
+        && (selection.anyway() || config.isOn("onboot"))
+        && !config.isTemplate()
         && !(selection.everything() && ha.steered(service(vmid)));
-  }
-
-  private static boolean is(VmConfig config, String key) {
-    return config.get(key).filter("1"::equals).isPresent();
   }
 
   static ServiceId service(VmId vmid) {

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.model.config.FileDigest;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.LineNotice;
 
 /**
@@ -79,7 +80,12 @@ public final class VmConfig {
 
   /** Whether it is cloned and never started. */
   public boolean isTemplate() {
-    return get("template").filter("1"::equals).isPresent();
+    return isOn("template");
+  }
+
+  /** Whether a boolean option is set and true, in any spelling that {@link Flag} reads. */
+  public boolean isOn(String key) {
+    return get(key).flatMap(Flag::parse).orElse(false);
   }
 
   public Optional<String> get(String key) {

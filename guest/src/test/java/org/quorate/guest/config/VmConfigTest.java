@@ -48,6 +48,16 @@ class VmConfigTest {
   }
 
   @Test
+  void aTemplateIsRecognizedInEverySpelling() {
+    for (String word : List.of("1", "yes", "on", "TRUE")) {
+      assertThat(VmConfig.empty().with("template", word).isTemplate()).as(word).isTrue();
+    }
+    for (String word : List.of("0", "no", "off", "False")) {
+      assertThat(VmConfig.empty().with("template", word).isTemplate()).as(word).isFalse();
+    }
+  }
+
+  @Test
   void everyPartIsRead() {
     VmConfig config = parse(WEB);
     assertThat(config.problems()).isEmpty();
