@@ -62,7 +62,7 @@ public final class SimNode {
   /** When the storage came back here; what others know of it is older by some seconds. */
   private long storageBackMs = Long.MIN_VALUE / 2;
 
-  /** Its last report said that the storage is away; the others keep that over its reboot. */
+  /** It last reported the storage as offline; the others keep that report across its reboot. */
   private boolean reportedAway;
 
   /** Guests whose process waits for the storage, and whether it was killed meanwhile. */
