@@ -30,6 +30,17 @@ public interface Storage {
    */
   void activate(VolumeId volume) throws IOException;
 
+  /**
+   * Undoes {@link #activate} once nothing on this node uses the volume. A volume that is inactive
+   * or gone is fine. Only storages whose activation leaves state in the kernel do anything.
+   */
+  default void deactivate(VolumeId volume) throws IOException {}
+
+  /** Whether a newly allocated volume is known to read as zeros, so a copy may skip zeros. */
+  default boolean allocatesZeroed() throws IOException {
+    return false;
+  }
+
   /** The volume as it is; empty when there is none. */
   Optional<Volume> find(VolumeId volume) throws IOException;
 

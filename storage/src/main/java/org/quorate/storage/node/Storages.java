@@ -313,6 +313,16 @@ public final class Storages {
     storage(volume.storage()).activate(volume);
   }
 
+  /** As {@link Storage#deactivate}. */
+  public void deactivate(VolumeId volume) throws IOException {
+    storage(volume.storage()).deactivate(volume);
+  }
+
+  /** As {@link Storage#allocatesZeroed}. */
+  public boolean allocatesZeroed(StorageId storage) throws IOException {
+    return storage(storage).allocatesZeroed();
+  }
+
   /** How full the storage is; nothing when it cannot be used on this node. */
   public Storage.Space space(StorageDefinition definition) throws IOException {
     return definition.refusal(node).isPresent() ? Storage.Space.NONE : storage(definition).space();
@@ -356,7 +366,7 @@ public final class Storages {
 
   private BlockStorage.Exclusion exclusion(StorageDefinition definition) {
     return definition.shared()
-        ? new ClusterLock(locks.resolve("pve-storage-" + definition.id()))
+        ? new ClusterLock(locks.resolve("storage-" + definition.id()))
         : new ClusterLock.Alone();
   }
 
