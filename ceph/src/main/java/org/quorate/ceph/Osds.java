@@ -122,7 +122,7 @@ public final class Osds {
             + device
             + "'");
     List<String> before = daemons.ids(Kind.OSD);
-    place.programs().run(argv);
+    place.programs().runToEnd(argv);
     for (String id : daemons.ids(Kind.OSD)) {
       if (!before.contains(id)) {
         progress.line("made osd." + id + " of '" + device + "'");
@@ -168,7 +168,7 @@ public final class Osds {
         }
       }
       argv.addAll(daemons.runsAs());
-      place.programs().run(argv);
+      place.programs().runToEnd(argv);
       daemons.start(Kind.OSD, id);
       made = true;
     } finally {
@@ -234,7 +234,9 @@ public final class Osds {
         all.setLength(length);
       }
     } else if (cleanup) {
-      place.programs().run(List.of("ceph-volume", "lvm", "zap", "--osd-id", name, "--destroy"));
+      place
+          .programs()
+          .runToEnd(List.of("ceph-volume", "lvm", "zap", "--osd-id", name, "--destroy"));
     }
     daemons.remove(Kind.OSD, name);
     progress.line("removed osd." + id);

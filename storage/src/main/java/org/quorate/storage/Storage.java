@@ -127,6 +127,19 @@ public interface Storage {
     return Optional.empty();
   }
 
+  /**
+   * Deletes the snapshots that Proxmox VE's replication left on a volume, {@code
+   * __replicate_JOB_TIME__}. Call it once our own job has a complete copy, because Proxmox VE
+   * cannot continue incrementally afterwards. A volume that is gone is fine.
+   */
+  default void deleteForeignReplicationSnapshots(VolumeId disk) throws IOException {}
+
+  /**
+   * Finishes what an earlier daemon or release left behind, such as an interrupted {@code
+   * saferemove}. Returns at once: the work runs in the background, and failures are logged.
+   */
+  default void recover() {}
+
   /** How full it is. */
   Space space() throws IOException;
 

@@ -1,7 +1,9 @@
 package org.quorate.storage;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** The states of one volume to which it can go back, as its storage keeps them. */
 public interface VolumeSnapshots {
@@ -16,6 +18,28 @@ public interface VolumeSnapshots {
   /** Whether newer ones are still there after the volume went back, so that it can return. */
   default boolean keepsNewer() {
     return true;
+  }
+
+  /**
+   * A snapshot's content as a raw image. Closing it undoes what made it readable.
+   *
+   * @param address as {@link Storage#address}; open it read-only
+   * @param size the volume's size when the snapshot was taken
+   */
+  record RawImage(String address, DiskSize size, Closeable release) implements Closeable {
+    @Override
+    public void close() throws IOException {
+      release.close();
+    }
+  }
+
+  /**
+   * Makes an existing snapshot readable on this node.
+   *
+   * @return empty when snapshots are {@link #inside} the volume
+   */
+  default Optional<RawImage> open(String name) throws IOException, InterruptedException {
+    return Optional.empty();
   }
 
   boolean has(String name) throws IOException, InterruptedException;

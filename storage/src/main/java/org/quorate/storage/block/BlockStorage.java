@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Storage;
@@ -70,7 +71,7 @@ public final class BlockStorage implements Storage {
               new ZfsPool(
                   programs,
                   definition.needed("pool"),
-                  definition.option("sparse").filter("1"::equals).isPresent(),
+                  definition.option("sparse").flatMap(Flag::parse).orElse(false),
                   definition.option("blocksize").orElse(""));
           default -> throw new IllegalArgumentException(definition.type());
         };
@@ -90,6 +91,16 @@ public final class BlockStorage implements Storage {
   @Override
   public void activate(VolumeId volume) throws IOException {
     pool.activate(name(volume));
+  }
+
+  @Override
+  public boolean allocatesZeroed() throws IOException {
+    return pool.allocatesZeroed();
+  }
+
+  @Override
+  public void deleteForeignReplicationSnapshots(VolumeId disk) throws IOException {
+    pool.deleteForeignReplicationSnapshots(name(disk));
   }
 
   @Override

@@ -111,6 +111,17 @@ final class LvmPool implements Pool {
     programs.run(List.of("lvrename", group, from, to));
   }
 
+  /**
+   * In a thin pool without zeroing, the first write to a chunk exposes old data in the rest of it
+   * (lvmthin(7), "Zeroing").
+   */
+  @Override
+  public boolean allocatesZeroed() throws IOException {
+    return !thinPool.isEmpty()
+        && report("lvs", "zero", group + "/" + thinPool).stream()
+            .anyMatch(row -> row[0].equals("zero"));
+  }
+
   @Override
   public boolean clones() {
     return !thinPool.isEmpty();

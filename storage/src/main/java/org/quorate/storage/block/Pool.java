@@ -22,6 +22,10 @@ interface Pool {
    */
   record Cut(DiskSize size, String origin) {}
 
+  static IOException noSnapshot(String volume, String name) {
+    return new IOException("volume '" + volume + "' has no snapshot '" + name + "'");
+  }
+
   /** The volumes by their name. */
   SortedMap<String, Cut> volumes() throws IOException;
 
@@ -44,6 +48,12 @@ interface Pool {
   default Optional<VolumeChanges> changes(String name) {
     return Optional.empty();
   }
+
+  /** As {@link Storage#allocatesZeroed}. */
+  boolean allocatesZeroed() throws IOException;
+
+  /** As {@link Storage#deleteForeignReplicationSnapshots}. */
+  default void deleteForeignReplicationSnapshots(String name) throws IOException {}
 
   /** Whether volumes can begin as another one without a copy. */
   boolean clones();

@@ -9,31 +9,45 @@ import org.quorate.storage.process.Whole;
 /** Runs programs of the host that have to succeed. */
 @FunctionalInterface
 public interface Programs {
-  /** Removing a large volume takes its time. */
+  /** Ends a query or a small change that hangs. */
   Duration LIMIT = Duration.ofMinutes(2);
 
   /** The host's own. */
   Programs REAL =
-      argv -> {
-        Program.Result result = Whole.get(() -> Program.run(argv, limitOf(argv)));
-        if (result.exitCode() != 0) {
-          throw new IOException(
-              argv.getFirst() + " failed: " + result.errors().replaceAll("\\s*\\R\\s*", "; "));
+      new Programs() {
+        @Override
+        public String run(List<String> argv) throws IOException {
+          return run(argv, LIMIT);
         }
-        return result.output();
+
+        @Override
+        public String runToEnd(List<String> argv) throws IOException {
+          return run(argv, Program.NO_LIMIT);
+        }
+
+        private String run(List<String> argv, Duration limit) throws IOException {
+          Program.Result result = Whole.get(() -> Program.run(argv, limit));
+          if (result.exitCode() != 0) {
+            throw new IOException(
+                argv.getFirst() + " failed: " + result.errors().replaceAll("\\s*\\R\\s*", "; "));
+          }
+          return result.output();
+        }
       };
 
   /**
-   * ceph-volume formats or wipes whole disks in many steps. Killed in between, it leaves half an
-   * OSD, so its limit only ends a run that hangs.
-   */
-  static Duration limitOf(List<String> argv) {
-    return argv.getFirst().equals("ceph-volume") ? Duration.ofHours(6) : LIMIT;
-  }
-
-  /**
+   * Runs a program that is killed after {@link #LIMIT}.
+   *
    * @return what the program wrote
    * @throws IOException with what it complained of
    */
   String run(List<String> argv) throws IOException;
+
+  /**
+   * As {@link #run}, without a time limit: for work that grows with a disk's size, or that does
+   * damage when it is killed halfway.
+   */
+  default String runToEnd(List<String> argv) throws IOException {
+    return run(argv);
+  }
 }

@@ -1,7 +1,6 @@
 package org.quorate.storage.block;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,9 +29,8 @@ final class RbdPool implements Pool {
   private static final JsonMapper JSON = JsonMapper.shared();
 
   /** Ceph forgets a client that died after 30 s; until then it keeps its images. */
-  private static final Duration FORGETTING = Duration.ofSeconds(40);
-
-  private static final long PAUSE_MS = 2000;
+  private static final Retry WHILE_WATCHED =
+      new Retry("has watchers", Duration.ofSeconds(40), Duration.ofSeconds(2));
 
   private final Programs programs;
   private final CephClient client;
@@ -77,6 +75,15 @@ final class RbdPool implements Pool {
 
   /** Runs an action of rbd(8) on the pool. */
   String rbd(List<String> action, String... options) throws IOException {
+    return programs.run(argv(action, options));
+  }
+
+  /** The same without a time limit, for an action that visits each object of an image. */
+  void rbdToEnd(List<String> action, String... options) throws IOException {
+    programs.runToEnd(argv(action, options));
+  }
+
+  private List<String> argv(List<String> action, String... options) {
     List<String> argv = new ArrayList<>(List.of("rbd"));
     argv.addAll(action);
     argv.addAll(List.of("--conf", client.config().toString(), "--id", client.user()));
@@ -85,7 +92,7 @@ final class RbdPool implements Pool {
       argv.addAll(List.of("--namespace", namespace));
     }
     argv.addAll(List.of(options));
-    return programs.run(argv);
+    return argv;
   }
 
   JsonNode json(List<String> action, String... options) throws IOException {
@@ -150,36 +157,24 @@ final class RbdPool implements Pool {
 
   @Override
   public void grow(String name, DiskSize size) throws IOException {
-    rbd(List.of("resize"), "--image", name, "--size", size.bytes() + "B", "--no-progress");
+    rbdToEnd(List.of("resize"), "--image", name, "--size", size.bytes() + "B", "--no-progress");
   }
 
   @Override
   public void remove(String name) throws IOException {
     deleteCloned(name);
-    rbd(List.of("snap", "purge"), "--image", name, "--no-progress");
-    long end = System.nanoTime() + FORGETTING.toNanos();
-    while (true) {
-      try {
-        rbd(List.of("rm"), "--image", name, "--no-progress");
-        return;
-      } catch (IOException failed) {
-        boolean open = String.valueOf(failed.getMessage()).contains("has watchers");
-        if (!open || System.nanoTime() > end) {
-          throw failed;
-        }
-      }
-      try {
-        Thread.sleep(PAUSE_MS);
-      } catch (InterruptedException ending) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("removing '" + name + "' was interrupted");
-      }
-    }
+    rbdToEnd(List.of("snap", "purge"), "--image", name, "--no-progress");
+    WHILE_WATCHED.run(() -> rbdToEnd(List.of("rm"), "--image", name, "--no-progress"));
   }
 
   @Override
   public Optional<VolumeSnapshots> snapshots(String name) {
     return Optional.of(new RbdSnapshots(this, name));
+  }
+
+  @Override
+  public boolean allocatesZeroed() {
+    return true;
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.quorate.storage.block;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeSnapshots;
 import tools.jackson.databind.JsonNode;
 
@@ -32,21 +33,28 @@ final class RbdSnapshots implements VolumeSnapshots {
   }
 
   @Override
+  public Optional<RawImage> open(String name) throws IOException {
+    JsonNode snapshot = find(name).orElseThrow(() -> Pool.noSnapshot(image, name));
+    DiskSize size = new DiskSize(snapshot.path("size").asLong(0));
+    return Optional.of(new RawImage(pool.address(image + "@" + name), size, () -> {}));
+  }
+
+  @Override
   public void take(String name) throws IOException {
-    run("create", name);
+    pool.rbd(List.of("snap", "create"), "--image", image, "--snap", name, "--no-progress");
   }
 
   @Override
   public void delete(String name) throws IOException {
-    run("rm", name);
+    runToEnd("rm", name);
   }
 
   @Override
   public void rollback(String name) throws IOException {
-    run("rollback", name);
+    runToEnd("rollback", name);
   }
 
-  private void run(String action, String name) throws IOException {
-    pool.rbd(List.of("snap", action), "--image", image, "--snap", name, "--no-progress");
+  private void runToEnd(String action, String name) throws IOException {
+    pool.rbdToEnd(List.of("snap", action), "--image", image, "--snap", name, "--no-progress");
   }
 }

@@ -2,6 +2,7 @@ package org.quorate.storage.block;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.quorate.storage.SnapshotName;
 import org.quorate.storage.VolumeSnapshots;
@@ -29,6 +30,14 @@ final class ThinSnapshots implements VolumeSnapshots {
       pool.rename(LAST + volume, volume);
     }
     return there.contains(SnapshotName.of(volume, name));
+  }
+
+  @Override
+  public Optional<RawImage> open(String name) throws IOException {
+    String snapshot = SnapshotName.of(volume, name);
+    Pool.Cut found = pool.volume(snapshot).orElseThrow(() -> Pool.noSnapshot(volume, name));
+    pool.activate(snapshot);
+    return Optional.of(new RawImage(pool.address(snapshot), found.size(), () -> {}));
   }
 
   @Override

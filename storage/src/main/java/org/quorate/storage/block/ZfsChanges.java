@@ -23,7 +23,7 @@ record ZfsChanges(Programs programs, String volume) implements VolumeChanges {
   private static final String OURS = "#quorate.";
 
   /** The snapshot that is needed for a moment; none of a user's has a dot. */
-  private static final String NOW = "replica.now";
+  static final String NOW = "replica.now";
 
   /** A record of object 1, which is a volume's content; a length of -1 means all the rest. */
   private static final Pattern RANGE =

@@ -20,12 +20,14 @@ final class ZfsPool implements Pool {
   private static final long STEP = 1 << 20;
 
   private final Programs programs;
+  private final Zvols zvols;
   private final String dataset;
   private final boolean sparse;
   private final String blockSize;
 
   ZfsPool(Programs programs, String dataset, boolean sparse, String blockSize) {
     this.programs = programs;
+    this.zvols = new Zvols(programs);
     this.dataset = dataset;
     this.sparse = sparse;
     this.blockSize = blockSize;
@@ -76,8 +78,23 @@ final class ZfsPool implements Pool {
       argv.addAll(List.of("-b", blockSize));
     }
     argv.addAll(List.of("-V", whole(size), dataset + "/" + name));
+    add(name, argv);
+  }
+
+  /** Runs a command that creates the volume; one that gets no device is not left behind. */
+  private void add(String name, List<String> argv) throws IOException {
+    zvols.awaitRemoval(dataset + "/" + name);
     programs.run(argv);
-    activate(name);
+    try {
+      zvols.awaitDevice(dataset + "/" + name);
+    } catch (IOException unusable) {
+      try {
+        remove(name);
+      } catch (IOException left) {
+        unusable.addSuppressed(left);
+      }
+      throw unusable;
+    }
   }
 
   private static String whole(DiskSize size) {
@@ -91,7 +108,7 @@ final class ZfsPool implements Pool {
 
   @Override
   public void remove(String name) throws IOException {
-    programs.run(List.of("zfs", "destroy", "-r", dataset + "/" + name));
+    zvols.change("destroy", "-r", dataset + "/" + name);
   }
 
   @Override
@@ -109,19 +126,38 @@ final class ZfsPool implements Pool {
   }
 
   @Override
+  public boolean allocatesZeroed() {
+    return true;
+  }
+
+  @Override
+  public void deleteForeignReplicationSnapshots(String name) throws IOException {
+    if (volume(name).isPresent()) {
+      snapshotsOf(name).deleteForeignReplicationSnapshots();
+    }
+  }
+
+  @Override
   public boolean clones() {
     return true;
   }
 
   @Override
   public void give(String name, VmId to, String fresh) throws IOException {
-    toBase(name, fresh);
+    rename(name, fresh);
   }
 
   @Override
   public void toBase(String name, String base) throws IOException {
-    programs.run(List.of("zfs", "rename", dataset + "/" + name, dataset + "/" + base));
-    activate(base);
+    rename(name, base);
+  }
+
+  private void rename(String from, String to) throws IOException {
+    if (volume(to).isEmpty()) { // else ZFS refuses
+      zvols.awaitRemoval(dataset + "/" + to);
+    }
+    zvols.change("rename", dataset + "/" + from, dataset + "/" + to);
+    zvols.awaitDevice(dataset + "/" + to);
   }
 
   @Override
@@ -129,8 +165,7 @@ final class ZfsPool implements Pool {
     if (snapshotsOf(base).has(CLONED)) {
       snapshotsOf(base).delete(CLONED);
     }
-    programs.run(List.of("zfs", "rename", dataset + "/" + base, dataset + "/" + name));
-    activate(name);
+    rename(base, name);
   }
 
   /** A base changes no more: the snapshot that its clones need is made with the first one. */
@@ -140,21 +175,23 @@ final class ZfsPool implements Pool {
       snapshotsOf(base).take(CLONED);
     }
     String snapshot = dataset + "/" + base + "@" + CLONED;
-    programs.run(List.of("zfs", "clone", snapshot, dataset + "/" + name));
-    activate(name);
+    add(name, List.of("zfs", "clone", snapshot, dataset + "/" + name));
   }
 
   /** The device appears a moment after its volume. */
   @Override
   public void activate(String name) throws IOException {
     if (!Files.exists(device(name))) {
-      programs.run(List.of("udevadm", "settle", "--exit-if-exists", device(name).toString()));
+      if (volume(name).isEmpty()) {
+        throw new IOException("ZFS volume '" + dataset + "/" + name + "' does not exist");
+      }
+      zvols.awaitDevice(dataset + "/" + name);
     }
   }
 
   @Override
   public Path device(String name) {
-    return Path.of("/dev/zvol", dataset, name);
+    return Zvols.device(dataset + "/" + name);
   }
 
   @Override

@@ -12,8 +12,14 @@ import org.quorate.model.Quoted;
 
 /** Runs a program of the host by argument vector, with a time limit. No shell is involved. */
 public final class Program {
-  /** More output than this is read and dropped: no program used here says that much. */
-  private static final int MAX_OUTPUT_BYTES = 1 << 20;
+  /** The limit for work whose duration grows with a disk's size: the program is never killed. */
+  public static final Duration NO_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
+
+  /** Bounds the daemon's memory; a listing of 200,000 RBD images fits. More is an error. */
+  static final int MAX_OUTPUT_BYTES = 64 << 20;
+
+  /** Standard error is only shown to people, so more than this is cut, with a note. */
+  private static final int MAX_ERROR_BYTES = 1 << 20;
 
   /** A pipe holds 64 KiB: these are the pauses between two looks at it. */
   private static final long PAUSE_MIN_MS = 2;
@@ -37,8 +43,8 @@ public final class Program {
    * Runs {@code argv} and waits for its end.
    *
    * @param input goes to its standard input
-   * @throws IOException when it cannot be started or does not end within {@code limit}; it is
-   *     killed then
+   * @throws IOException when it cannot be started, does not end within {@code limit} (it is killed
+   *     then), or wrote more output than can be returned
    */
   public static Result run(List<String> argv, String input, Duration limit)
       throws IOException, InterruptedException {
@@ -47,9 +53,9 @@ public final class Program {
     Process process = builder.start();
     try {
       Thread.ofVirtual().start(() -> write(input, process.getOutputStream()));
-      Output output = new Output(process.getInputStream());
-      Output errors = new Output(process.getErrorStream());
-      long end = System.nanoTime() + limit.toNanos();
+      Output output = new Output(process.getInputStream(), MAX_OUTPUT_BYTES);
+      Output errors = new Output(process.getErrorStream(), MAX_ERROR_BYTES);
+      long start = System.nanoTime();
       long pause = PAUSE_MIN_MS;
       boolean ended;
       do {
@@ -57,13 +63,19 @@ public final class Program {
         // Not until the pipe's end: a child in the background may hold it open.
         boolean said = output.take() | errors.take();
         pause = said ? PAUSE_MIN_MS : Math.min(2 * pause, PAUSE_MAX_MS);
-        if (!ended && System.nanoTime() - end > 0) {
+        if (!ended && System.nanoTime() - start > limit.toNanos()) {
           throw new IOException(
               "'%s' did not end within %d s"
                   .formatted(Quoted.of(argv.getFirst()), limit.toSeconds()));
         }
       } while (!ended);
-      return new Result(process.exitValue(), output.text(), errors.text().strip());
+      if (output.truncated) {
+        throw new IOException(
+            "the output of '%s' exceeds the limit of %d MiB"
+                .formatted(Quoted.of(argv.getFirst()), MAX_OUTPUT_BYTES >> 20));
+      }
+      String note = errors.truncated ? " [truncated]" : "";
+      return new Result(process.exitValue(), output.text(), errors.text().strip() + note);
     } finally {
       process.destroyForcibly();
     }
@@ -81,8 +93,13 @@ public final class Program {
   private static final class Output {
     private final InputStream pipe;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final int maxBytes;
 
-    Output(InputStream pipe) {
+    /** Set by {@link #take} once it has dropped bytes. */
+    private boolean truncated;
+
+    Output(InputStream pipe, int maxBytes) {
+      this.maxBytes = maxBytes;
       this.pipe = pipe;
     }
 
@@ -91,7 +108,9 @@ public final class Program {
       boolean some = false;
       for (int waiting = pipe.available(); waiting > 0; waiting = pipe.available()) {
         byte[] read = pipe.readNBytes(waiting);
-        bytes.write(read, 0, Math.min(read.length, MAX_OUTPUT_BYTES - bytes.size()));
+        int kept = Math.min(read.length, maxBytes - bytes.size());
+        bytes.write(read, 0, kept);
+        truncated |= kept < read.length;
         some = true;
       }
       return some;

@@ -30,7 +30,20 @@ class ProgramTest {
   void moreThanAPipeHoldsPassesInBothDirections() throws Exception {
     String input = "0123456789abcdef".repeat(20_000);
     assertThat(shell("cat", input).output()).isEqualTo(input);
-    assertThat(shell("head -c 3000000 /dev/zero", "").output()).hasSize(1 << 20);
+    assertThat(shell("head -c 3000000 /dev/zero", "").output().length()).isEqualTo(3_000_000);
+  }
+
+  @Test
+  void outputIsNeverTruncatedSilently() throws Exception {
+    assertThatThrownBy(() -> shell("head -c " + (Program.MAX_OUTPUT_BYTES + 1) + " /dev/zero", ""))
+        .isInstanceOf(IOException.class)
+        .hasMessage("the output of 'sh' exceeds the limit of 64 MiB");
+    assertThat(shell("yes | head -c 2000000 >&2", "").errors()).endsWith("[truncated]");
+  }
+
+  @Test
+  void aProgramWithoutALimitRunsToItsEnd() throws Exception {
+    assertThat(Program.run(List.of("sleep", "0.1"), Program.NO_LIMIT).exitCode()).isZero();
   }
 
   @Test

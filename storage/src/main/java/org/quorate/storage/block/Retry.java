@@ -1,0 +1,33 @@
+package org.quorate.storage.block;
+
+import java.io.IOException;
+import java.time.Duration;
+import org.quorate.storage.process.Whole;
+
+/**
+ * Repeats a command that fails while another process has the volume open for a moment.
+ *
+ * @param busy part of the error message that marks such a failure
+ * @param limit after which the volume counts as really in use
+ */
+record Retry(String busy, Duration limit, Duration pause) {
+  /** Not ended by an interrupt, because stopped tasks clean up this way. */
+  void run(Whole.Action command) throws IOException {
+    Whole.run(
+        () -> {
+          long start = System.nanoTime();
+          while (true) {
+            try {
+              command.run();
+              return;
+            } catch (IOException failed) {
+              if (!String.valueOf(failed.getMessage()).contains(busy)
+                  || System.nanoTime() - start > limit.toNanos()) {
+                throw failed;
+              }
+            }
+            Thread.sleep(pause);
+          }
+        });
+  }
+}
