@@ -2,6 +2,7 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.quorate.guest.blocks.Moment;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.model.InvalidInput;
@@ -23,6 +24,7 @@ record Adoption(
   /** Looks after those that run, and tidies up after those that ended. */
   void run() throws IOException, InterruptedException {
     Thread.ofPlatform().daemon().name("uploads").start(this::sweep); // a storage may hang
+    new GuestFreeze(at).recover();
     makings.look();
     for (VmId vmid : at.store().local()) {
       if (at.marks().has(vmid)) {
@@ -99,6 +101,9 @@ record Adoption(
   private void endMoves(VmId vmid) throws InterruptedException {
     try {
       at.blocks(vmid).endStill();
+      if (Moment.isPresent(at.blocks(vmid))) {
+        new GuestFreeze(at).recoverUnmarked(vmid, at.config(vmid));
+      }
       DiskMove.endLeftOver(at, vmid, what -> findings.found(vmid, what));
       if (at.config(vmid).get("lock").isEmpty()) { // else it is a backup that has them open
         Replication.endLeftOver(at, vmid);

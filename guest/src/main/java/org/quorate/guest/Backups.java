@@ -26,10 +26,8 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.qemu.Image;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.model.config.PropertyString;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.DiskFormat;
@@ -204,22 +202,16 @@ public final class Backups {
       Map<String, Receiving> aside,
       Progress progress)
       throws IOException, InterruptedException {
-    boolean frozen = freeze(vmid, config, progress);
-    try {
-      moment.take(
-          () -> {
-            // What the firmware and the TPM store are some MiB that are no drives to the guest.
-            for (Disk disk : disks) {
-              if (!disk.seen()) {
-                copy(disk, requireNonNull(aside.get(disk.key())));
-              }
+    // EFI variables and TPM state are a few MiB and not attached as drives.
+    Moment.Still copyState =
+        () -> {
+          for (Disk disk : disks) {
+            if (!disk.seen()) {
+              copy(disk, requireNonNull(aside.get(disk.key())));
             }
-          });
-    } finally {
-      if (frozen) {
-        thaw(vmid, progress);
-      }
-    }
+          }
+        };
+    new GuestFreeze(at).during(vmid, config, progress, () -> moment.take(copyState));
   }
 
   /** Copies a disk that a program has open, which writes nothing at the moment. */
@@ -241,7 +233,7 @@ public final class Backups {
 
   /** A guest that has an agent writes down what its programs have in memory. */
   boolean freeze(VmId vmid, VmConfig config, Progress progress) throws InterruptedException {
-    if (!freezes(config)) {
+    if (!GuestFreeze.isEnabled(config)) {
       return false;
     }
     try {
@@ -251,17 +243,6 @@ public final class Backups {
     } catch (IOException | Refused silent) {
       progress.warn("the guest's agent does not freeze its file systems: " + silent.getMessage());
       return true; // it may have done so and answered too late
-    }
-  }
-
-  static boolean freezes(VmConfig config) {
-    try {
-      PropertyString agent = PropertyString.parse(config.get("agent").orElse("0"), "enabled");
-      return agent.flag("enabled", false)
-          && agent.flag("freeze-fs-on-backup", true)
-          && agent.flag("guest-fsfreeze", true);
-    } catch (InvalidInput broken) {
-      return false;
     }
   }
 
@@ -306,6 +287,7 @@ public final class Backups {
       return;
     }
     log.info("VM {}: the backup that was being made is given up", vmid);
+    new GuestFreeze(at).recoverUnmarked(vmid, at.config(vmid));
     Thread.ofVirtual()
         .name("backup-" + vmid)
         .start(

@@ -201,12 +201,13 @@ class BackupsTest {
   @Test
   void anAgentIsAskedToFreezeHoweverItsOptionIsWritten() {
     for (String agent : List.of("1", "enabled=1", "yes", "type=virtio,enabled=on")) {
-      assertThat(Backups.freezes(VmConfig.empty().with("agent", agent))).as(agent).isTrue();
+      assertThat(GuestFreeze.isEnabled(VmConfig.empty().with("agent", agent))).as(agent).isTrue();
     }
-    for (String agent : List.of("0", "1,freeze-fs-on-backup=0", "on,guest-fsfreeze=off", "2")) {
-      assertThat(Backups.freezes(VmConfig.empty().with("agent", agent))).as(agent).isFalse();
+    for (String agent :
+        List.of("0", "1,freeze-fs-on-backup=0", "on,guest-fsfreeze=off", "1,freeze-fs=no", "2")) {
+      assertThat(GuestFreeze.isEnabled(VmConfig.empty().with("agent", agent))).as(agent).isFalse();
     }
-    assertThat(Backups.freezes(VmConfig.empty())).isFalse();
+    assertThat(GuestFreeze.isEnabled(VmConfig.empty())).isFalse();
   }
 
   @Test

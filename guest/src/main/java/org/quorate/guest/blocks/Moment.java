@@ -135,6 +135,11 @@ public final class Moment implements AutoCloseable {
     }
   }
 
+  /** Whether the guest's QEMU has nodes of a moment, taken or only prepared. */
+  public static boolean isPresent(Blocks blocks) throws IOException, InterruptedException {
+    return blocks.nodes().stream().anyMatch(node -> node.startsWith(ASIDE));
+  }
+
   /** Removes a moment from a running guest, also one that a daemon left which died. */
   public static void release(Blocks blocks) throws IOException, InterruptedException {
     Set<String> nodes = blocks.nodes();

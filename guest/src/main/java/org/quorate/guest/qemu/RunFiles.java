@@ -92,6 +92,11 @@ public record RunFiles(String directory) {
     return file(vmid, "outgoing");
   }
 
+  /** Exists while the guest's file systems may be frozen for a copy. */
+  public String frozen(VmId vmid) {
+    return file(vmid, "frozen");
+  }
+
   /** Everything a guest may leave behind. */
   public List<String> all(VmId vmid) {
     return Stream.concat(
@@ -99,6 +104,7 @@ public record RunFiles(String directory) {
                 pid(vmid),
                 qmp(vmid),
                 file(vmid, "still"),
+                frozen(vmid),
                 agent(vmid),
                 incoming(vmid),
                 outgoing(vmid),

@@ -1,0 +1,20 @@
+package org.quorate.guest;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Records the task log of a backup or restore. */
+class BackupLog implements Progress {
+  final List<String> lines = new CopyOnWriteArrayList<>();
+  final List<String> warnings = new CopyOnWriteArrayList<>();
+
+  @Override
+  public void line(String text) {
+    lines.add(text);
+  }
+
+  @Override
+  public void warn(String text) {
+    warnings.add(text);
+  }
+}
