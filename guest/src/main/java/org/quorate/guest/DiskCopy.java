@@ -1,16 +1,12 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.copy.DurableWrites;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -20,9 +16,7 @@ import org.quorate.storage.VolumeId;
 
 /** Copies a volume that nobody writes to into a new one, by qemu-img; what is empty stays thin. */
 final class DiskCopy {
-  private static final Pattern PERCENT = Pattern.compile("\\(([0-9]{1,3})\\.[0-9]+/100%\\)");
   private static final int STEP = 10;
-  private static final int MAX_COMPLAINT = 2000;
 
   private final Workplace at;
   private final long bytesPerSecond;
@@ -82,16 +76,23 @@ final class DiskCopy {
   void fill(String key, List<String> image, Volume made, Progress progress)
       throws IOException, InterruptedException {
     at.storages().activate(made.id());
-    // Written data is on the disk when it ends; without that option it need not be.
-    List<String> argv = new ArrayList<>(List.of("qemu-img", "convert", "-p", "-n"));
-    argv.addAll(List.of("-t", "writeback", "-O", made.format().word()));
-    argv.addAll(limited(bytesPerSecond));
-    if (at.storages().definition(made.id().storage()).isDirectory()) {
-      argv.add("--target-is-zero");
+    String target = at.storages().address(made.id());
+    List<String> arguments = new ArrayList<>(List.of("-p", "-n", "-O", made.format().word()));
+    arguments.addAll(limited(bytesPerSecond));
+    if (at.storages().allocatesZeroed(made.id().storage())) {
+      arguments.add("--target-is-zero");
     }
-    argv.addAll(image);
-    argv.add(at.storages().address(made.id()));
-    run(key, argv, progress);
+    arguments.addAll(image);
+    arguments.add(target);
+    try (DurableWrites writes = DurableWrites.toNew(target)) {
+      writes.run("convert", arguments, percent(key, progress));
+    } catch (IOException failed) {
+      throw notCopied(key, failed);
+    }
+  }
+
+  private static IOException notCopied(String key, IOException cause) {
+    return new IOException(key + " could not be copied: " + cause.getMessage(), cause);
   }
 
   private static List<String> limited(long bytesPerSecond) {
@@ -111,13 +112,10 @@ final class DiskCopy {
       long atMost,
       Progress progress)
       throws IOException, InterruptedException {
-    List<String> argv = new ArrayList<>(List.of("qemu-img", "convert", "-p", "-n"));
-    argv.addAll(List.of("-t", "writeback"));
-    argv.addAll(limited(atMost));
-    argv.addAll(List.of("--object", identity.object(Mirrors.TLS, "client")));
-    argv.addAll(image);
-    argv.add("--target-image-opts");
-    argv.add(
+    List<String> arguments = new ArrayList<>(List.of("-p", "-n"));
+    arguments.addAll(limited(atMost));
+    arguments.addAll(image);
+    String export =
         "driver=nbd,server.type=inet,server.host="
             + peer.address()
             + ",server.port="
@@ -127,8 +125,13 @@ final class DiskCopy {
             + ",tls-creds="
             + Mirrors.TLS
             + ",tls-hostname="
-            + peer.name());
-    run(key, argv, progress);
+            + peer.name();
+    try {
+      DurableWrites.convertToExport(
+          identity.object(Mirrors.TLS, "client"), arguments, export, percent(key, progress));
+    } catch (IOException failed) {
+      throw notCopied(key, failed);
+    }
   }
 
   /** Tells of every tenth of a copy. */
@@ -144,65 +147,5 @@ final class DiskCopy {
         }
       }
     };
-  }
-
-  /** Runs qemu-img, whose {@code -p} tells how far it is. */
-  private static void run(String key, List<String> argv, Progress progress)
-      throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(argv).redirectErrorStream(true);
-    builder.environment().put("LC_ALL", "C");
-    Process process = builder.start();
-    try {
-      process.getOutputStream().close();
-      Said said = new Said();
-      Thread reader = Thread.ofVirtual().start(() -> said.read(process.getInputStream()));
-      IntConsumer percent = percent(key, progress);
-      while (!process.waitFor(1, TimeUnit.SECONDS)) {
-        percent.accept(said.percent);
-      }
-      reader.join();
-      if (process.exitValue() != 0) {
-        throw new IOException(key + " could not be copied: " + said.complaint.toString().strip());
-      }
-    } finally {
-      process.destroyForcibly();
-    }
-  }
-
-  /** What qemu-img writes: how far it is, again and again on one line, and what went wrong. */
-  private static final class Said {
-    /** Set by the thread that reads, looked at by the one that waits. */
-    private volatile int percent;
-
-    /** Grows by what is no progress; complete when the reading thread has ended. */
-    private final StringBuilder complaint = new StringBuilder();
-
-    void read(InputStream stream) {
-      StringBuilder line = new StringBuilder();
-      try (stream) {
-        for (int c = stream.read(); c >= 0; c = stream.read()) {
-          if (c != '\r' && c != '\n') {
-            line.append((char) c);
-          } else {
-            take(line.toString());
-            line.setLength(0);
-          }
-        }
-        take(line.toString());
-      } catch (IOException ended) {
-        // Its exit code says how it went.
-      }
-    }
-
-    private void take(String line) {
-      Matcher m = PERCENT.matcher(line);
-      if (m.find()) {
-        percent = Integer.parseInt(m.group(1));
-      } else if (!line.isBlank() && complaint.length() < MAX_COMPLAINT) {
-        String text =
-            new String(line.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-        complaint.append(text.strip()).append(' ');
-      }
-    }
   }
 }

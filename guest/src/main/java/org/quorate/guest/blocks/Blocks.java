@@ -120,6 +120,16 @@ public final class Blocks {
     return "";
   }
 
+  /** A node's size in bytes, as its users see it. */
+  public long size(String node) throws IOException, InterruptedException {
+    for (JsonNode one : execute("query-named-block-nodes", Map.of("flat", true))) {
+      if (one.path("node-name").asString("").equals(node)) {
+        return one.path("image").path("virtual-size").asLong(0);
+      }
+    }
+    throw new IOException("QEMU has no block node '" + node + "'");
+  }
+
   /** The jobs that there are. */
   public Set<String> jobs() throws IOException, InterruptedException {
     Set<String> ids = new TreeSet<>();

@@ -173,6 +173,12 @@ public final class DirectoryStorage implements Storage {
     }
   }
 
+  /** A new file is sparse, or an empty qcow2 image. */
+  @Override
+  public boolean allocatesZeroed() {
+    return true;
+  }
+
   @Override
   public boolean links() {
     return true;

@@ -1,0 +1,203 @@
+package org.quorate.guest.copy;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.files.DurableFile;
+import org.quorate.storage.process.Whole;
+
+/**
+ * The proof that a copy's writes are durable. Open it before the first write; the copy counts only
+ * after {@link #run} or {@code confirm} has returned. Close it before the target is freed, renamed
+ * or deactivated: it keeps a device open.
+ *
+ * <p>Neither exit code 0 of qemu-img nor {@code blockdev-del} proves anything, because QEMU drops
+ * the result of the flush with which it closes an image. A later fsync does not help either: Linux
+ * reports a write-back error only to descriptors that were open when it was first seen (fsync(2)).
+ *
+ * <table>
+ *   <caption>Where the answer comes from</caption>
+ *   <tr><th>writer<th>target<th>proof
+ *   <tr><td>qemu-img<td>new file or device<td>fsync of a descriptor opened before the writes
+ *   <tr><td>qemu-img<td>existing data, RBD, libnfs, iSCSI<td>each write is synchronous
+ *   <tr><td>qemu-img<td>NBD export<td>a flush request whose reply is read
+ *   <tr><td>block node<td>any<td>a job that flushes the node, then that fsync
+ * </table>
+ *
+ * None of them needs O_DIRECT.
+ */
+public final class DurableWrites implements AutoCloseable {
+  /** A volume's directory and those above it that allocating may have created. */
+  private static final int DIRECTORY_LEVELS = 3;
+
+  /** Prefix of the job and of the node that {@link #flush} uses. */
+  private static final String FLUSH = "flush-";
+
+  private final String address;
+  private final String cacheMode;
+  private final @Nullable FileChannel descriptor;
+
+  private DurableWrites(String address, String localCacheMode) throws IOException {
+    this.address = address;
+    boolean local = address.startsWith("/");
+    cacheMode = local ? localCacheMode : "directsync";
+    descriptor = local ? FileChannel.open(Path.of(address), StandardOpenOption.READ) : null;
+  }
+
+  /**
+   * For a target that is discarded unless the copy is confirmed. qemu-img does not flush it, so the
+   * only flush is the one whose result is read here.
+   *
+   * @param address of an existing, active volume or file, as {@code Storages.address} gives it
+   */
+  public static DurableWrites toNew(String address) throws IOException {
+    return new DurableWrites(address, "unsafe");
+  }
+
+  /** For a target whose present content has to survive a power loss during the writes. */
+  public static DurableWrites toExisting(String address) throws IOException {
+    return new DurableWrites(address, "writethrough");
+  }
+
+  /**
+   * Runs a qemu-img command that writes to the target, without a time limit, and confirms it.
+   *
+   * @param command one that takes {@code -t}, as {@code convert} or {@code commit}
+   * @param arguments all others, the target's address included
+   * @param percent receives the progress when they include {@code -p}
+   */
+  public void run(String command, List<String> arguments, IntConsumer percent)
+      throws IOException, InterruptedException {
+    List<String> argv = new ArrayList<>(List.of("qemu-img", command, "-t", cacheMode));
+    argv.addAll(arguments);
+    QemuTool.run(argv, percent);
+    confirm();
+  }
+
+  /**
+   * Converts an image into an NBD export and confirms it.
+   *
+   * @param credentials the TLS object that {@code export} names, as {@code --object} takes it
+   * @param arguments of {@code qemu-img convert}, with the source but without the target
+   * @param export as {@code --image-opts} takes it
+   */
+  public static void convertToExport(
+      String credentials, List<String> arguments, String export, IntConsumer percent)
+      throws IOException, InterruptedException {
+    List<String> argv =
+        new ArrayList<>(List.of("qemu-img", "convert", "-t", "unsafe", "--object", credentials));
+    argv.addAll(arguments);
+    argv.addAll(List.of("--target-image-opts", export));
+    QemuTool.run(argv, percent);
+    List<String> flush =
+        new ArrayList<>(List.of("qemu-io", "-t", "writeback", "--object", credentials));
+    // QEMU sends no flush on a connection without writes; an empty write changes no data.
+    flush.addAll(List.of("-c", "write -q 0 0", "-c", "flush", "--image-opts", export));
+    try {
+      QemuTool.run(flush, done -> {});
+    } catch (IOException failed) {
+      throw notDurable("the other node's volume", failed);
+    }
+  }
+
+  /**
+   * Confirms what was written through a block node. Call it before the node is removed, and after
+   * its other writers (jobs, NBD exports) have ended.
+   */
+  public void confirm(Blocks blocks, String node) throws IOException, InterruptedException {
+    try {
+      flush(blocks, node);
+    } catch (IOException failed) {
+      throw notDurable("'" + address + "'", failed);
+    }
+    confirm();
+  }
+
+  /**
+   * Confirms what has reached this host's kernel. That is the whole proof only for a writer that
+   * has no cache of its own, or whose flush was checked, as a mirror job's is.
+   */
+  public void confirm() throws IOException {
+    FileChannel open = descriptor;
+    if (open == null) {
+      return;
+    }
+    try {
+      Whole.run(
+          () -> {
+            open.force(true);
+            syncDirectories();
+          });
+    } catch (IOException failed) {
+      throw notDurable("'" + address + "'", failed);
+    }
+  }
+
+  /** A new file is durable only with its name. */
+  private void syncDirectories() throws IOException {
+    Path file = Path.of(address);
+    if (!Files.isRegularFile(file)) {
+      return;
+    }
+    Path directory = file.getParent();
+    for (int level = 0; level < DIRECTORY_LEVELS && directory != null; level++) {
+      try {
+        DurableFile.sync(directory);
+      } catch (IOException failed) {
+        // EINVAL: the file system has no fsync for directories (fsync(2)).
+        if (!String.valueOf(failed.getMessage()).contains("Invalid argument")) {
+          throw failed;
+        }
+      }
+      directory = directory.getParent();
+    }
+  }
+
+  /**
+   * Flushes a block node that has no other writer, an NBD client too, and reads the result. QMP has
+   * no command for that; a mirror job with nothing to copy flushes its target before it is ready.
+   */
+  public static void flush(Blocks blocks, String node) throws IOException, InterruptedException {
+    // Node names are limited to 31 characters.
+    String name = FLUSH + Integer.toHexString(node.hashCode());
+    try {
+      blocks.add(Map.of("driver", "null-co", "node-name", name, "size", blocks.size(node)));
+      blocks.run(
+          name + "-job",
+          "blockdev-mirror",
+          Map.of("device", name, "target", node, "sync", "none"),
+          done -> {});
+    } finally {
+      Whole.run(
+          () -> {
+            blocks.cancel(name + "-job");
+            blocks.remove(name);
+          });
+    }
+  }
+
+  private static IOException notDurable(String target, IOException cause) {
+    return new IOException(
+        "cannot flush the writes to "
+            + target
+            + ": "
+            + cause.getMessage()
+            + ". Check that its storage has free space and no I/O errors",
+        cause);
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (descriptor != null) {
+      descriptor.close();
+    }
+  }
+}

@@ -1,0 +1,3 @@
+/** Copies of disks: when their writes are durable, and how they stay thin. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.copy;
