@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.regex.Pattern;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
@@ -21,11 +21,16 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
 import org.quorate.storage.process.Program;
+import org.quorate.storage.usage.VolumeUsage;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Disks that come to a guest from elsewhere, or that it has without knowing. */
 public final class DiskImport {
   private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  /** These may hold the data of an earlier guest with the same id. */
+  private static final Pattern OF_REPLICATION =
+      Pattern.compile("(.*/)?(vm|base)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
 
   private final Workplace at;
 
@@ -163,17 +168,32 @@ public final class DiskImport {
           }
         }
       }
-      Set<VolumeId> named = new HashSet<>();
-      GuestDisks.owned(vmid, config).forEach(volume -> named.add(volume.own()));
-      for (VolumeId volume : at.storages().of(vmid)) {
-        if (named.add(volume.own()) && !volume.name().contains("-cloudinit")) {
-          now = GuestDisks.withUnused(now, volume);
-          progress.line(key(now, volume) + ": found '" + volume + "'");
-        }
+      for (VolumeId volume : unreferenced(vmid, progress)) {
+        now = GuestDisks.withUnused(now, volume);
+        progress.line(key(now, volume) + ": found '" + volume + "'");
       }
       if (!tells && !now.text().equals(config.text())) {
         at.store().write(vmid, now);
       }
     }
+  }
+
+  /** The guest's disks that no configuration names under any alias, each once. */
+  private List<VolumeId> unreferenced(VmId vmid, Progress progress) throws IOException {
+    List<VolumeId> volumes = at.storages().of(vmid);
+    VolumeUsage usage = at.storages().usage();
+    List<VolumeId> found = new ArrayList<>();
+    for (VolumeId volume : volumes) {
+      boolean known = volume.name().contains("-cloudinit") || !usage.of(volume).isEmpty();
+      for (VolumeId earlier : found) {
+        known = known || usage.same(volume, earlier);
+      }
+      if (!known && OF_REPLICATION.matcher(volume.name()).matches()) {
+        progress.line("skipped '" + volume + "': it is a replica or a conflict copy of one");
+      } else if (!known) {
+        found.add(volume);
+      }
+    }
+    return found;
   }
 }

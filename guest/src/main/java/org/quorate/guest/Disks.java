@@ -83,7 +83,9 @@ public final class Disks {
             key + " is needed by snapshots: delete them first, or move it without --delete");
       }
       if (delete) {
+        Protection.requireRemovable(vmid, config, List.of(old.id()));
         new GuestDisks(at).requireNoNeed(List.of(old.id()));
+        at.storages().requireExclusive("free", old.id(), vmid);
       }
       if (running) {
         requireMovableNow(vmid, drive);
@@ -201,6 +203,7 @@ public final class Disks {
         throw new InvalidInput(
             key + " is " + now.size() + " large and disks only grow: give a larger size, or +SIZE");
       }
+      new GuestDisks(at).requireNoNeed(List.of(id));
       if (at.process(vmid).isPresent()) {
         Drive.of(key, config.get(key).orElse(""))
             .ifPresent(drive -> DiskMove.requireKept(drive, "make it larger"));

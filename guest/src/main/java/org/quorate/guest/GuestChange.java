@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.HotChange;
 import org.quorate.guest.hotplug.HotChanges;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -43,6 +45,10 @@ final class GuestChange {
     Workplace.requireUnlocked(vmid, config, wanted.ignoreLock());
     GuestEdit.requireKnown(config, wanted.delete());
     GuestEdit.requireKnown(config, wanted.revert());
+    for (String key : wanted.delete()) {
+      Protection.requireRemovable(
+          vmid, config, GuestDisks.disk(vmid, config.values(), key).stream().toList());
+    }
     SortedMap<String, String> values = edit.checked(vmid, wanted.set());
     boolean running = at.process(vmid).isPresent();
     SortedSet<VolumeId> freed = new TreeSet<>();
@@ -53,7 +59,7 @@ final class GuestChange {
     List<VolumeId> ordinary = new ArrayList<>();
     boolean written = false;
     try {
-      if (config.isTemplate() && isOrdinary(wanted)) {
+      if (config.isTemplate() && isOrdinary(wanted, values)) {
         before = Clones.ordinary(at, vmid, config, ordinary);
         changed = reverted(before, wanted.revert());
       }
@@ -92,8 +98,9 @@ final class GuestChange {
   }
 
   /** Whether a template becomes a guest that can be started. */
-  private static boolean isOrdinary(ConfigChange wanted) {
-    return wanted.delete().contains("template") || "0".equals(wanted.set().get("template"));
+  private static boolean isOrdinary(ConfigChange wanted, Map<String, String> values) {
+    return wanted.delete().contains("template")
+        || !Flag.parse(values.getOrDefault("template", "")).orElse(true);
   }
 
   /**
@@ -126,10 +133,11 @@ final class GuestChange {
   /** A disk that only a pending change named is kept as unused when that change is given up. */
   static VmConfig nothingLost(
       VmId vmid, VmConfig before, VmConfig after, SortedSet<VolumeId> freed) {
-    freed.removeAll(GuestDisks.owned(vmid, after));
+    Set<VolumeId> named = GuestDisks.owned(vmid, after);
+    freed.removeIf(volume -> named.stream().anyMatch(volume::isSameAs));
     VmConfig kept = after;
     for (VolumeId volume : new TreeSet<>(GuestDisks.owned(vmid, before))) {
-      boolean lost = !GuestDisks.owned(vmid, after).contains(volume) && !freed.contains(volume);
+      boolean lost = named.stream().noneMatch(volume::isSameAs) && !freed.contains(volume);
       kept = lost ? GuestDisks.withUnused(kept, volume) : kept;
     }
     return kept;

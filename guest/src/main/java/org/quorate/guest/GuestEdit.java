@@ -73,6 +73,9 @@ final class GuestEdit {
         throw new InvalidInput(
             drive.key() + ": volume '" + volume.get() + "' belongs to another VM");
       }
+      if (volume.get().owner().isPresent() && !isNamed(at.store().read(vmid), volume.get())) {
+        at.storages().requireImages(volume.get().storage());
+      }
       if (at.storages().find(volume.get()).isEmpty()) {
         throw new InvalidInput(
             drive.key()
@@ -188,7 +191,12 @@ final class GuestEdit {
    * @param freed collects the disk
    */
   static VmConfig freeing(VmId vmid, VmConfig config, String key, Collection<VolumeId> freed) {
-    GuestDisks.disk(vmid, config.values(), key).ifPresent(freed::add);
+    Optional<VolumeId> disk = GuestDisks.disk(vmid, config.values(), key);
+    if (disk.isPresent() && Protection.covers(config, disk.get())) {
+      // The removal was pending when the protection was set.
+      return GuestDisks.withUnused(config.without(key), disk.get());
+    }
+    disk.ifPresent(freed::add);
     return key.equals("description") ? config.withDescription("") : config.without(key);
   }
 

@@ -19,10 +19,7 @@ final class GuestRemoval {
 
   /** Refuses an action that would remove a protected guest's disks. */
   static void requireUnprotected(VmId vmid, VmConfig config, String action) {
-    if (config.isOn("protection")) {
-      throw new Refused(
-          "VM " + vmid + " is protected: set its option 'protection' to 0 to " + action + " it");
-    }
+    Protection.requireOff(vmid, config, action + " it");
   }
 
   /** As {@link Guests#destroy(VmId, boolean, boolean, Guests.Farewell, Progress)}. */
@@ -50,7 +47,7 @@ final class GuestRemoval {
       at.store().write(vmid, config);
       for (VolumeId volume : volumes) {
         try {
-          at.storages().free(volume);
+          at.storages().freeWithGuest(volume, vmid);
           progress.line("freed '" + volume + "'");
         } catch (InvalidInput unusable) {
           progress.warn("'" + volume + "' was left: " + unusable.getMessage());

@@ -3,11 +3,9 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
@@ -17,6 +15,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.usage.VolumeUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,9 +73,9 @@ record MakingRemains(Workplace at, Cluster cluster, Findings findings) {
       DiskMove.endLeftOver(at, vmid, what -> findings.found(vmid, what));
     }
     List<VolumeId> freed = new ArrayList<>();
-    Set<VolumeId> named = named();
+    VolumeUsage usage = at.storages().usage();
     for (VolumeId disk : making.disks()) {
-      if (named.stream().noneMatch(disk::isSameAs)) {
+      if (usage.of(disk).isEmpty() && !isOnOtherContent(disk)) {
         at.storages().free(disk);
         freed.add(disk);
       }
@@ -87,18 +86,17 @@ record MakingRemains(Workplace at, Cluster cluster, Findings findings) {
     tell(making, empty.isPresent(), freed);
   }
 
-  private static boolean isEmpty(VmConfig config) {
-    return config.without("lock").text().isBlank();
+  /** Such a volume is never freed, so trying again would not help. */
+  private boolean isOnOtherContent(VolumeId disk) throws IOException {
+    return at.storages()
+        .config()
+        .storage(disk.storage())
+        .filter(one -> !one.holdsImages())
+        .isPresent();
   }
 
-  private Set<VolumeId> named() throws IOException {
-    Set<VolumeId> named = new HashSet<>();
-    for (Map.Entry<VmId, NodeName> guest : at.store().everywhere().entrySet()) {
-      at.store()
-          .read(guest.getValue(), guest.getKey())
-          .ifPresent(config -> named.addAll(GuestDisks.named(config)));
-    }
-    return named;
+  private static boolean isEmpty(VmConfig config) {
+    return config.without("lock").text().isBlank();
   }
 
   private void tell(Making making, boolean removed, List<VolumeId> freed) {

@@ -11,6 +11,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.files.Makings.Making;
 import org.quorate.guest.files.NoQuorum;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.slf4j.Logger;
@@ -100,9 +101,15 @@ final class NewDisks implements AutoCloseable {
     note();
   }
 
-  /** Notes disks that go as soon as no configuration names them. */
+  /**
+   * Notes disks that go as soon as no configuration names them. Every operation that frees a disk
+   * of a guest that stays passes here first.
+   *
+   * @throws Refused when the guest is protected
+   */
   void replace(Collection<VolumeId> old) throws IOException, InterruptedException {
     if (!old.isEmpty()) {
+      at.store().read(vmid).ifPresent(config -> Protection.requireRemovable(vmid, config, old));
       replaced.addAll(old);
       note();
     }
@@ -111,7 +118,10 @@ final class NewDisks implements AutoCloseable {
   /** A configuration names the new ones and no longer those that they replace, which go. */
   void keepAndFree(Progress progress) throws IOException {
     try {
-      new GuestDisks(at).free(vmid, replaced, progress);
+      // A new disk takes the name of a replaced one that was missing from its storage.
+      List<VolumeId> old =
+          replaced.stream().filter(one -> disks.stream().noneMatch(one::isSameAs)).toList();
+      new GuestDisks(at).free(vmid, old, progress);
     } finally { // one that resists is named again
       keep();
     }
@@ -194,7 +204,14 @@ final class NewDisks implements AutoCloseable {
         return;
       }
       for (VolumeId disk : disks) {
-        at.storages().free(disk);
+        try {
+          at.storages().freeReplaced(disk, vmid);
+        } catch (InvalidInput refused) {
+          if (at.storages().usage().of(disk).isEmpty()) {
+            throw refused;
+          }
+          log.warn("VM {}: {}", vmid, refused.getMessage());
+        }
       }
       if (whole) {
         at.store().delete(vmid);

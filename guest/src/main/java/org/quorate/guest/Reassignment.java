@@ -62,11 +62,13 @@ public final class Reassignment {
                           "VM " + from.vmid() + " has no disk '" + Quoted.of(from.key()) + "'"));
       VolumeId disk = disk(from, giver, value);
       requirePlace(from, to, taker);
+      Protection.requireOff(from.vmid(), giver, "reassign its disk '" + disk + "'");
       VmConfig without = giver.without(from.key());
       if (GuestDisks.owned(from.vmid(), without).contains(disk)) {
         throw new Refused(
             "'" + disk + "' is needed by snapshots or other options of VM " + from.vmid());
       }
+      at.storages().requireExclusive("reassign", disk, from.vmid());
       List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
       Note note = new Note(from.vmid(), from.key(), to.vmid(), to.key(), value, others);
       at.store().write(from.vmid(), giver); // without quorum it is refused here, at once

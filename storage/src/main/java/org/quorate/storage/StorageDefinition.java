@@ -11,6 +11,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SharedStorage;
 
@@ -102,6 +103,21 @@ public record StorageDefinition(
   /** Whether its volumes are files. */
   public boolean isDirectory() {
     return DIRECTORIES.contains(type) || NETWORK.contains(type);
+  }
+
+  /** Whether it is a file system on a server, which the node mounts. */
+  public boolean isNetworkFileSystem() {
+    return NETWORK.contains(type);
+  }
+
+  /** Whether its {@code content} allows VM disks. */
+  public boolean holdsImages() {
+    return content.contains(Content.IMAGES.word());
+  }
+
+  /** A boolean option; the fallback when it is absent or no boolean. */
+  public boolean flag(String key, boolean fallback) {
+    return option(key).flatMap(Flag::parse).orElse(fallback);
   }
 
   /** Whether its disks are those of an iSCSI server. */

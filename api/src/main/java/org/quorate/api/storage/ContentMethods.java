@@ -266,6 +266,9 @@ final class ContentMethods implements MethodSet {
       call.require("/storage/" + volume.storage(), "Datastore.Allocate");
     }
     boolean file = DirectoryLayout.content(volume).isPresent();
+    if (!file) {
+      storages.requireImages(volume.storage());
+    }
     if (!isThere(volume, file)) {
       throw ApiException.failed("volume '" + volume + "' does not exist");
     }
@@ -281,6 +284,9 @@ final class ContentMethods implements MethodSet {
                       + vmid
                       + " --idlist DISK --force'");
             });
+    if (!file) {
+      storages.requireFreeable(volume);
+    }
     return call.tasks()
         .start(
             "imgdel",

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -100,10 +102,16 @@ public final class ImportMethods implements MethodSet {
 
   /** Nobody may write while it is copied; what happens on other nodes is not seen from here. */
   private void requireIdle(VolumeId disk) throws IOException {
-    Optional<VmId> user = uses.user(disk);
-    if (user.isPresent() && (!guests.local().contains(user.get()) || guests.running(user.get()))) {
-      throw ApiException.failed(
-          "'" + disk + "' is in use by VM " + user.get() + ": shut it down, or clone it whole");
+    SortedSet<VmId> users = new TreeSet<>();
+    uses.user(disk).ifPresent(users::add);
+    if (!disk.isBase()) { // linked clones only read their base
+      storages.usage().of(disk).forEach(reference -> users.add(reference.guest()));
+    }
+    for (VmId user : users) {
+      if (!guests.local().contains(user) || guests.running(user)) {
+        throw ApiException.failed(
+            "'" + disk + "' is in use by VM " + user + ": shut it down, or clone it whole");
+      }
     }
   }
 

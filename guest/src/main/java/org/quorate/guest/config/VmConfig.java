@@ -80,7 +80,17 @@ public final class VmConfig {
 
   /** Whether it is cloned and never started. */
   public boolean isTemplate() {
-    return isOn("template");
+    return isNotOff("template");
+  }
+
+  /** Whether the guest and its disks must not be removed. */
+  public boolean isProtected() {
+    return isNotOff("protection");
+  }
+
+  /** An option that guards data also holds when its value is no boolean. */
+  private boolean isNotOff(String key) {
+    return get(key).map(text -> Flag.parse(text).orElse(true)).orElse(false);
   }
 
   /** Whether a boolean option is set and true, in any spelling that {@link Flag} reads. */

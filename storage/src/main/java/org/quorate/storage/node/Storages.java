@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -30,15 +31,19 @@ import org.quorate.storage.directory.DirectoryStorage;
 import org.quorate.storage.iscsi.IscsiStorage;
 import org.quorate.storage.mount.Mounts;
 import org.quorate.storage.nfs.NfsStorage;
+import org.quorate.storage.usage.Aliases;
+import org.quorate.storage.usage.Reference;
+import org.quorate.storage.usage.VolumeUsage;
 
 /**
  * The storages as this node sees them. storage.cfg is read anew at every call, so that a change
  * made on any node counts at once. Throws {@link InvalidInput} when a storage is unknown, disabled,
  * not for this node or of a type that cannot be used.
+ *
+ * <p>Every method that frees or renames a volume passes {@link #refusal}.
  */
 public final class Storages {
-  /** What a guest's disks are called in a storage's {@code content}. */
-  private static final String IMAGES = "images";
+  private static final Predicate<Reference> NO_EXEMPTION = reference -> false;
 
   private final Path storageCfg;
   private final Path etcPve;
@@ -112,17 +117,119 @@ public final class Storages {
   /** As {@link Storage#grow}. */
   public Volume grow(VolumeId volume, DiskSize size, boolean inUse)
       throws IOException, InterruptedException {
+    requireNoNeed(volume);
     return storage(volume.storage()).grow(volume, size, inUse);
   }
 
   /**
    * Removes the volume; one that is gone already is fine.
    *
-   * @throws InvalidInput when clones need it
+   * @throws InvalidInput when a guest uses it under any name, or its storage is not for disks
    */
   public void free(VolumeId volume) throws IOException {
-    requireNoNeed(volume);
+    free(volume, NO_EXEMPTION);
+  }
+
+  /**
+   * As {@link #free(VolumeId)}, although this guest's configuration may name the volume by this id:
+   * the caller puts another volume in its place, or has just created it.
+   */
+  public void freeReplaced(VolumeId volume, VmId guest) throws IOException {
+    free(volume, VolumeUsage.literally(guest, volume));
+  }
+
+  /** As {@link #free(VolumeId)}, for a guest whose configuration is removed next. */
+  public void freeWithGuest(VolumeId volume, VmId guest) throws IOException {
+    free(volume, reference -> reference.guest().equals(guest));
+  }
+
+  private void free(VolumeId volume, Predicate<Reference> exempt) throws IOException {
+    require("free", volume, exempt);
     storage(volume.storage()).free(volume);
+  }
+
+  /**
+   * Checks what {@link #free(VolumeId)} checks, without changing anything.
+   *
+   * @throws InvalidInput with the reason
+   */
+  public void requireFreeable(VolumeId volume) throws IOException {
+    require("free", volume, NO_EXEMPTION);
+  }
+
+  /**
+   * The same check for a caller that is about to overwrite, move or free a guest's volume, while
+   * that guest's configuration may still name it by this id.
+   *
+   * @param action a verb for the message, {@code overwrite}
+   * @throws InvalidInput with the reason
+   */
+  public void requireExclusive(String action, VolumeId volume, VmId guest) throws IOException {
+    require(action, volume, VolumeUsage.literally(guest, volume));
+  }
+
+  /** The owner's configuration gets the new name from the caller; no other reference does. */
+  private void requireRenamable(VolumeId volume) throws IOException {
+    require(
+        "rename",
+        volume,
+        volume.owner().map(owner -> VolumeUsage.literally(owner, volume)).orElse(NO_EXEMPTION));
+  }
+
+  private void require(String action, VolumeId volume, Predicate<Reference> exempt)
+      throws IOException {
+    requireNoNeed(volume);
+    Optional<String> why = refusal(volume, exempt);
+    if (why.isPresent()) {
+      throw new InvalidInput("cannot " + action + " '" + volume + "': " + why.get());
+    }
+  }
+
+  /** Why the volume must keep its name and content; empty when nobody else depends on it. */
+  private Optional<String> refusal(VolumeId volume, Predicate<Reference> exempt)
+      throws IOException {
+    StorageDefinition definition = definition(volume.storage());
+    Storage storage = storage(definition); // mounts it, so that paths can be compared
+    Optional<String> why =
+        definition.holdsImages()
+            ? usage()
+                .first(volume, exempt)
+                .map(user -> "it is in use as " + user + "; remove it from that VM first")
+            : Optional.of(noImages(definition.id()));
+    return why.isPresent() && exists(storage, volume) ? why : Optional.empty();
+  }
+
+  private static boolean exists(Storage storage, VolumeId volume) {
+    try {
+      return storage.find(volume).isPresent();
+    } catch (IOException unreadable) {
+      return true;
+    }
+  }
+
+  /** Who uses which volume, according to the guests' configurations as they are now. */
+  public VolumeUsage usage() throws IOException {
+    StorageConfig config = config();
+    return new VolumeUsage(etcPve.resolve("nodes"), node, config, new Aliases(config, new Node()));
+  }
+
+  private final class Node implements Aliases.Host {
+    @Override
+    public void mount(StorageDefinition storage) throws IOException {
+      if (storage.refusal(node).isEmpty() && hasFiles(storage)) {
+        mounts.require(storage);
+      }
+    }
+
+    @Override
+    public CephClient ceph(StorageDefinition storage) throws IOException {
+      return CephClient.of(storage, etcPve, CephClient.DIRECTORY);
+    }
+
+    @Override
+    public Programs programs() {
+      return Programs.REAL;
+    }
   }
 
   /**
@@ -175,18 +282,21 @@ public final class Storages {
 
   /** As {@link Storage#toBase}. */
   public Volume toBase(VolumeId disk) throws IOException {
+    if (!disk.isBase()) {
+      requireRenamable(disk);
+    }
     return storage(disk.storage()).toBase(disk);
   }
 
   /** As {@link Storage#toDisk}. */
   public Volume toDisk(VolumeId base) throws IOException {
-    requireNoNeed(base);
+    requireRenamable(base);
     return storage(base.storage()).toDisk(base);
   }
 
   /** As {@link Storage#give}. */
   public Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
-    requireNoNeed(disk);
+    require("reassign", disk, NO_EXEMPTION);
     return storage(disk.storage()).give(disk, to);
   }
 
@@ -201,12 +311,19 @@ public final class Storages {
     if (!from.storage().equals(to.storage())) {
       throw new InvalidInput("'" + from + "' cannot be called '" + to + "'");
     }
+    if (!from.equals(to)) {
+      requireRenamable(from);
+    }
     return storage(from.storage()).renamed(from, to);
   }
 
-  /** Every disk in the storage, ordered by its id. */
+  /** Every disk in the storage, ordered by its id; none when its content lacks {@code images}. */
   public List<Volume> list(StorageId storage) throws IOException {
-    return storage(storage).list();
+    StorageDefinition definition = definition(storage);
+    // The LUNs of a server with 'content none' are listed to choose the base of a volume group.
+    return definition.holdsImages() || definition.offersLuns()
+        ? storage(definition).list()
+        : List.of();
   }
 
   /** Whether this node has its directory, in which more than disks can lie. */
@@ -245,10 +362,7 @@ public final class Storages {
     }
     if (hasFiles(definition)) {
       mounts.require(definition);
-      boolean makes =
-          definition.option("create-base-path").or(() -> definition.option("mkdir")).stream()
-              .noneMatch(word -> word.matches("0|no|off"));
-      if (makes) {
+      if (definition.flag("create-base-path", definition.flag("mkdir", true))) {
         Files.createDirectories(definition.directory());
       }
     }
@@ -283,11 +397,11 @@ public final class Storages {
     }
   }
 
-  /** The guest's disks on every storage that can be used on this node. */
+  /** The guest's disks on every storage for disks that can be used on this node. */
   public List<VolumeId> of(VmId vmid) throws IOException {
     List<VolumeId> volumes = new ArrayList<>();
     for (StorageDefinition definition : config().storages()) {
-      if (definition.refusal(node).isEmpty()) {
+      if (definition.refusal(node).isEmpty() && definition.holdsImages()) {
         for (Volume volume : storage(definition).list()) {
           volume.id().owner().filter(vmid::equals).ifPresent(owner -> volumes.add(volume.id()));
         }
@@ -302,10 +416,13 @@ public final class Storages {
    * @throws InvalidInput with the reason when not
    */
   public void requireImages(StorageId storage) throws IOException {
-    if (!definition(storage).content().contains(IMAGES)) {
-      throw new InvalidInput(
-          "storage '" + storage + "' does not hold disks: its content lacks '" + IMAGES + "'");
+    if (!definition(storage).holdsImages()) {
+      throw new InvalidInput(noImages(storage));
     }
+  }
+
+  private static String noImages(StorageId storage) {
+    return "storage '" + storage + "' does not hold disks: its content lacks 'images'";
   }
 
   /** Makes an existing volume usable at its path. */
@@ -315,7 +432,10 @@ public final class Storages {
 
   /** As {@link Storage#deactivate}. */
   public void deactivate(VolumeId volume) throws IOException {
-    storage(volume.storage()).deactivate(volume);
+    StorageDefinition definition = definition(volume.storage());
+    if (!definition.isDirectory()) { // files need nothing, and their server may be unreachable
+      storage(definition).deactivate(volume);
+    }
   }
 
   /** As {@link Storage#allocatesZeroed}. */

@@ -1,0 +1,123 @@
+package org.quorate.storage.usage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
+import org.quorate.model.config.OptionLine;
+
+/**
+ * Reads the volumes and paths that the cluster's VMs and containers name. It is more lenient than
+ * the parser that starts guests: a repeated option, a damaged section header or an invalid drive
+ * property still protects the volume on that line.
+ */
+final class GuestReferences {
+  private static final Pattern FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
+  private static final Pattern DISK_KEY =
+      Pattern.compile(
+          "(ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)[0-9]+|vmstate|rootfs|cdrom");
+  private static final Pattern PATH_IN_ARGS = Pattern.compile("(?<=^|[\\s=:'\"])/[^\\s,'\"]+");
+
+  /** Holds former values for comparison, not volumes in use. */
+  private static final String CLOUD_INIT_SECTION = "special:cloudinit";
+
+  /** A file that moves between nodes during one pass is found by the next. */
+  private static final int MAX_PASSES = 10;
+
+  private record GuestFile(VmId guest, NodeName node, Path path) {}
+
+  private GuestReferences() {}
+
+  /**
+   * @param nodes normally {@code /etc/pve/nodes}
+   * @throws IOException when a configuration cannot be read, so that its volumes are unknown
+   */
+  static List<Reference> read(Path nodes) throws IOException {
+    List<Reference> references = new ArrayList<>();
+    Set<GuestFile> done = new HashSet<>();
+    for (int pass = 0; pass < MAX_PASSES; pass++) {
+      List<GuestFile> unread = files(nodes).stream().filter(file -> !done.contains(file)).toList();
+      if (unread.isEmpty()) {
+        return references;
+      }
+      for (GuestFile file : unread) {
+        try {
+          references.addAll(parse(file, FileText.of(Files.readAllBytes(file.path())).text()));
+          done.add(file);
+        } catch (NoSuchFileException movedOrRemoved) {
+          continue;
+        }
+      }
+    }
+    throw new IOException(
+        "cannot tell which volumes are in use: the guest configurations in '"
+            + nodes
+            + "' kept changing while they were read. Try again.");
+  }
+
+  private static List<GuestFile> files(Path nodes) throws IOException {
+    List<GuestFile> files = new ArrayList<>();
+    for (Path directory : list(nodes)) {
+      Optional<NodeName> node = NodeName.of(String.valueOf(directory.getFileName()));
+      for (String kind : node.isPresent() ? List.of("qemu-server", "lxc") : List.<String>of()) {
+        for (Path file : list(directory.resolve(kind))) {
+          Matcher name = FILE.matcher(String.valueOf(file.getFileName()));
+          if (name.matches()) {
+            files.add(new GuestFile(VmId.parse(name.group(1)), node.orElseThrow(), file));
+          }
+        }
+      }
+    }
+    return files;
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.sorted().toList();
+    } catch (NoSuchFileException | NotDirectoryException absent) {
+      return List.of();
+    }
+  }
+
+  private static List<Reference> parse(GuestFile file, String text) {
+    List<Reference> references = new ArrayList<>();
+    String section = "";
+    for (String line : text.lines().toList()) {
+      OptionLine option = OptionLine.read(line).orElse(null);
+      if (OptionLine.isHeader(line)) {
+        section = line.replaceAll("[\\[\\]\\s\\h\\p{Cntrl}]", "");
+      } else if (option != null && !section.equals(CLOUD_INIT_SECTION)) {
+        for (String target : targets(option)) {
+          references.add(new Reference(file.guest(), file.node(), section, option.key(), target));
+        }
+      }
+    }
+    return references;
+  }
+
+  private static List<String> targets(OptionLine option) {
+    if (option.key().equals("args")) {
+      return PATH_IN_ARGS.matcher(option.value()).results().map(MatchResult::group).toList();
+    }
+    if (!DISK_KEY.matcher(option.key()).matches()) {
+      return List.of();
+    }
+    return Stream.of(option.value().split(","))
+        .map(part -> part.replaceFirst("^\\s*(file|volume)\\s*=", "").strip())
+        .filter(part -> part.startsWith("/") || (part.contains(":") && !part.contains("=")))
+        .toList();
+  }
+}

@@ -1,0 +1,45 @@
+package org.quorate.storage.usage;
+
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/**
+ * A volume or an absolute path in a guest's configuration file.
+ *
+ * @param section a snapshot's name or {@code PENDING}; empty for the current configuration
+ * @param target a volume id or an absolute path, as written
+ */
+public record Reference(VmId guest, NodeName node, String section, String key, String target) {
+  /** Empty for a path. */
+  public Optional<VolumeId> volume() {
+    try {
+      return isPath() ? Optional.empty() : Optional.of(VolumeId.parse(target));
+    } catch (InvalidInput noVolume) {
+      return Optional.empty();
+    }
+  }
+
+  boolean isPath() {
+    return target.startsWith("/");
+  }
+
+  /** Whether it names the volume by the same storage id and name, and not by an alias. */
+  boolean isLiterally(VolumeId other) {
+    return volume().filter(other::isSameAs).isPresent();
+  }
+
+  /** For messages: {@code scsi0 of VM 100 in snapshot 'before' ('local:100/vm-100-disk-0.raw')}. */
+  @Override
+  public String toString() {
+    String where =
+        switch (section) {
+          case "" -> "";
+          case "PENDING" -> " in its pending changes";
+          default -> " in snapshot '" + section + "'";
+        };
+    return key + " of VM " + guest + where + " ('" + target + "')";
+  }
+}

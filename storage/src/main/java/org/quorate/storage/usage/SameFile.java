@@ -1,0 +1,48 @@
+package org.quorate.storage.usage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/** Tells whether two paths lead to one file, through symbolic links and mounts. */
+final class SameFile {
+  private SameFile() {}
+
+  /** False when one of them does not exist. */
+  static boolean test(Path file, Path other) throws IOException {
+    if (!Files.exists(file) || !Files.exists(other)) {
+      return false;
+    }
+    if (Files.isSameFile(file, other)) {
+      return true;
+    }
+    Path real = file.toRealPath();
+    Path otherReal = other.toRealPath();
+    return Files.isRegularFile(real)
+        && String.valueOf(real.getFileName()).equals(String.valueOf(otherReal.getFileName()))
+        && !Files.getAttribute(real, "unix:dev").equals(Files.getAttribute(otherReal, "unix:dev"))
+        && inSameDirectory(real, otherReal);
+  }
+
+  /**
+   * Two mounts of one network or FUSE file system have different device numbers, so only a marker
+   * file shows that they are one. Where none can be created, as on a full file system, equal sizes
+   * and modification times count as the same file.
+   */
+  private static boolean inSameDirectory(Path file, Path other) throws IOException {
+    String name = ".alias-check-" + UUID.randomUUID();
+    Path marker = file.resolveSibling(name);
+    try {
+      Files.createFile(marker);
+    } catch (IOException notWritable) {
+      return Files.size(file) == Files.size(other)
+          && Files.getLastModifiedTime(file).equals(Files.getLastModifiedTime(other));
+    }
+    try {
+      return Files.exists(other.resolveSibling(name));
+    } finally {
+      Files.deleteIfExists(marker);
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package org.quorate.storage.usage;
+
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+
+/**
+ * One reading of all guest configurations, which tells who uses a volume of this node. A guest of
+ * another node counts when the volume, or the name that the guest has for it, is on a shared
+ * storage; otherwise that name means the other node's own volume, and this one is at most a
+ * replica.
+ */
+public final class VolumeUsage {
+  private final List<Reference> references;
+  private final NodeName node;
+  private final StorageConfig config;
+  private final Aliases aliases;
+
+  /**
+   * @param nodes normally {@code /etc/pve/nodes}
+   * @throws IOException when a configuration cannot be read
+   */
+  public VolumeUsage(Path nodes, NodeName node, StorageConfig config, Aliases aliases)
+      throws IOException {
+    this.references = GuestReferences.read(nodes);
+    this.node = node;
+    this.config = config;
+    this.aliases = aliases;
+  }
+
+  /** Exempts a guest's references that name the volume by this very id, but no alias. */
+  public static Predicate<Reference> literally(VmId guest, VolumeId volume) {
+    return reference -> reference.guest().equals(guest) && reference.isLiterally(volume);
+  }
+
+  /** Every reference to the volume under any name, also as the base of a linked clone. */
+  public List<Reference> of(VolumeId volume) throws IOException {
+    List<Reference> found = new ArrayList<>();
+    for (Reference reference : references) {
+      if (isVisible(volume, reference) && leadsTo(volume, reference)) {
+        found.add(reference);
+      }
+    }
+    return found;
+  }
+
+  /** The first of {@link #of} that is not exempt. */
+  public Optional<Reference> first(VolumeId volume, Predicate<Reference> exempt)
+      throws IOException {
+    return of(volume).stream().filter(exempt.negate()).findFirst();
+  }
+
+  /** Whether both ids are one volume. */
+  public boolean same(VolumeId volume, VolumeId other) throws IOException {
+    return aliases.same(volume, other);
+  }
+
+  private boolean isVisible(VolumeId volume, Reference reference) {
+    return reference.node().equals(node)
+        || isShared(volume)
+        || reference.volume().filter(this::isShared).isPresent();
+  }
+
+  private boolean isShared(VolumeId volume) {
+    return config.storage(volume.storage()).filter(StorageDefinition::shared).isPresent();
+  }
+
+  private boolean leadsTo(VolumeId volume, Reference reference) throws IOException {
+    if (reference.isPath()) {
+      try {
+        return aliases.same(volume, Path.of(reference.target()));
+      } catch (InvalidPathException noPath) {
+        return false;
+      }
+    }
+    VolumeId named = reference.volume().orElse(null);
+    if (named == null) {
+      return false;
+    }
+    Optional<VolumeId> base = named.origin();
+    return aliases.same(volume, named) || (base.isPresent() && aliases.same(volume, base.get()));
+  }
+}
