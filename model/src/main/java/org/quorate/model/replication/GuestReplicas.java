@@ -1,0 +1,91 @@
+package org.quorate.model.replication;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.NodeName;
+import org.quorate.model.replication.ReplicaState.Gap;
+import org.quorate.model.replication.ReplicaState.Reason;
+
+/**
+ * The one answer to "can this guest start on that node from a replica?". The HA manager, its
+ * explanations and forecasts, job status and migration all use it; {@link ReplicaLookup} reads it.
+ *
+ * @param owner the guest's node, which never has a replica
+ * @param replicas by node; a node without an entry has none
+ */
+public record GuestReplicas(
+    NodeName owner, LocalDisks disks, SortedMap<NodeName, ReplicaState> replicas) {
+  public GuestReplicas {
+    replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
+  }
+
+  /** Compares a recovery point with the disks that the guest has now. */
+  public static ReplicaState state(ReplicaCatalog catalog, RecoveryPoint point, LocalDisks disks) {
+    ReplicaCatalog current = catalog.following(disks);
+    List<Gap> gaps = new ArrayList<>();
+    for (LocalDisks.Disk disk : disks.required()) {
+      neverReplicated(disk)
+          .or(() -> outdated(current, point, disk))
+          .ifPresent(reason -> gaps.add(new Gap(disk.key(), reason)));
+    }
+    return new ReplicaState(point.node(), point.seconds(), point.sequence(), gaps);
+  }
+
+  /** A replica without a catalog: only its time is known. */
+  static ReplicaState uncatalogued(NodeName node, long seconds, LocalDisks disks) {
+    List<Gap> gaps = new ArrayList<>();
+    for (LocalDisks.Disk disk : disks.required()) {
+      neverReplicated(disk).ifPresent(reason -> gaps.add(new Gap(disk.key(), reason)));
+    }
+    return new ReplicaState(node, seconds, 0, gaps);
+  }
+
+  private static Optional<Reason> neverReplicated(LocalDisks.Disk disk) {
+    return switch (disk.use()) {
+      case EXCLUDED -> Optional.of(Reason.EXCLUDED);
+      case HOST_DEVICE -> Optional.of(Reason.HOST_DEVICE);
+      case MEMORY -> Optional.of(Reason.MEMORY);
+      case DRIVE, PENDING, UNUSED -> Optional.empty();
+    };
+  }
+
+  private static Optional<Reason> outdated(
+      ReplicaCatalog catalog, RecoveryPoint point, LocalDisks.Disk disk) {
+    Optional<RecoveryPoint.Disk> copy = point.disk(disk.volume());
+    if (copy.isEmpty()) {
+      return Optional.of(Reason.MISSING);
+    }
+    if (!catalog.holds(point, disk.volume())) {
+      return Optional.of(Reason.REPLACED);
+    }
+    return copy.get().bytes() < disk.bytes() ? Optional.of(Reason.RESIZED) : Optional.empty();
+  }
+
+  public Optional<ReplicaState> on(NodeName node) {
+    return Optional.ofNullable(replicas.get(node));
+  }
+
+  /** Whether the guest has disks that tie it to its node and the nodes of its replicas. */
+  public boolean needsReplica() {
+    return !disks.required().isEmpty();
+  }
+
+  /** Why the guest cannot migrate to any replica, with the remedy; failover still works. */
+  public Optional<String> migrationObstacle() {
+    return snapshotObstacle(disks);
+  }
+
+  /** As {@link #migrationObstacle()}, for any guest. */
+  public static Optional<String> snapshotObstacle(LocalDisks disks) {
+    return disks.snapshots().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "its local disks have snapshots ("
+                + String.join(", ", disks.snapshots())
+                + "), which are not copied: delete them first with 'qm delsnapshot'");
+  }
+}

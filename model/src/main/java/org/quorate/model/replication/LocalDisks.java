@@ -1,0 +1,194 @@
+package org.quorate.model.replication;
+
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.config.FileDigest;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.OptionLine;
+import org.quorate.model.config.PropertyString;
+
+/**
+ * The disks in a VM's configuration that only its node can reach. ISO images and the cloud-init
+ * drive are left out: they hold no guest data. Source: qm.conf(5).
+ *
+ * @param generation changes when the configuration belongs to another guest or an earlier state
+ * @param createdSeconds the guest's creation time; 0 if the configuration has none
+ * @param rewriting whether an operation is replacing the disks' contents under the same names
+ * @param snapshots those that include a local disk; replicas do not hold them
+ */
+public record LocalDisks(
+    List<Disk> disks,
+    String generation,
+    long createdSeconds,
+    boolean rewriting,
+    List<String> snapshots) {
+  /** The {@code snapstate} of a snapshot that stayed on the failed node in a failover. */
+  public static final String LOST = "lost";
+
+  private static final Pattern DRIVE =
+      Pattern.compile("(ide|sata|scsi|virtio|efidisk|tpmstate)[0-9]{1,2}");
+  private static final Pattern SEED = Pattern.compile(".*[:/](vm-[0-9]+-)?cloudinit(\\..*)?");
+  private static final Pattern BASE_PREFIX = Pattern.compile(":(?:[0-9]+/)?base-[^/]+/");
+  private static final Pattern SIZE = Pattern.compile("([0-9]{1,15}(?:\\.[0-9]{1,9})?)([KMGT]?)");
+  private static final Pattern CREATED = Pattern.compile("(?:^|,)ctime=([0-9]{1,12})(?:,|$)");
+  private static final String PENDING = "PENDING";
+  private static final int GENERATION_LENGTH = 16;
+
+  /** How the guest uses a disk. */
+  public enum Use {
+    /** Attached now. */
+    DRIVE,
+    /** Attached at the next start. */
+    PENDING,
+    /** An {@code unusedN} entry; the guest starts without it. */
+    UNUSED,
+    /** A drive with {@code replicate=0}. */
+    EXCLUDED,
+    /** A path of the host that is not marked {@code shared=1}. */
+    HOST_DEVICE,
+    /** The memory of a hibernated guest. */
+    MEMORY
+  }
+
+  /**
+   * One disk.
+   *
+   * @param volume {@code STORAGE:NAME}, without the base of a linked clone
+   * @param bytes the configured size; 0 if there is none
+   */
+  public record Disk(String key, String volume, long bytes, Use use) {}
+
+  public LocalDisks {
+    disks = List.copyOf(disks);
+    snapshots = List.copyOf(snapshots);
+  }
+
+  /**
+   * Reads any text.
+   *
+   * @param shared whether every node sees the storage with that id
+   */
+  public static LocalDisks of(String config, Predicate<String> shared) {
+    Map<String, Map<String, String>> sections = sections(config);
+    Map<String, String> main = sections.getOrDefault("", Map.of());
+    List<Disk> disks = new ArrayList<>(in(main, Use.DRIVE, shared));
+    for (Disk pending : in(sections.getOrDefault(PENDING, Map.of()), Use.PENDING, shared)) {
+      if (disks.stream().noneMatch(d -> d.use() != Use.UNUSED && d.volume.equals(pending.volume))) {
+        disks.removeIf(unused -> unused.volume().equals(pending.volume()));
+        disks.add(pending);
+      }
+    }
+    List<String> snapshots = new ArrayList<>();
+    sections.forEach(
+        (name, values) -> {
+          boolean snapshot =
+              !name.isEmpty() && !name.equals(PENDING) && !name.startsWith("special:");
+          if (snapshot
+              && !LOST.equals(values.get("snapstate"))
+              && !in(values, Use.DRIVE, shared).isEmpty()) {
+            snapshots.add(name);
+          }
+        });
+    Matcher ctime = CREATED.matcher(main.getOrDefault("meta", ""));
+    long created = ctime.find() ? Long.parseLong(ctime.group(1)) : 0;
+    String origin = created + " " + main.getOrDefault("vmgenid", "");
+    return new LocalDisks(
+        disks,
+        FileDigest.of(origin.getBytes(StandardCharsets.UTF_8)).substring(0, GENERATION_LENGTH),
+        created,
+        List.of("rollback", "create").contains(main.getOrDefault("lock", "")),
+        snapshots);
+  }
+
+  /** The disk with that volume. */
+  public Optional<Disk> disk(String volume) {
+    return disks.stream().filter(disk -> disk.volume().equals(volume)).findFirst();
+  }
+
+  /** Those without which the guest cannot start. */
+  public List<Disk> required() {
+    return disks.stream().filter(disk -> disk.use() != Use.UNUSED).toList();
+  }
+
+  private static Map<String, Map<String, String>> sections(String config) {
+    Map<String, Map<String, String>> sections = new LinkedHashMap<>();
+    String name = "";
+    for (String line : config.lines().toList()) {
+      if (OptionLine.isHeader(line)) {
+        String header = line.strip().replaceAll("^\\[|\\]$", "");
+        name = header.equalsIgnoreCase(PENDING) ? PENDING : header.isEmpty() ? "special:" : header;
+      } else if (!OptionLine.isComment(line)) {
+        Map<String, String> values = sections.computeIfAbsent(name, n -> new LinkedHashMap<>());
+        OptionLine.read(line).ifPresent(option -> values.putIfAbsent(option.key(), option.value()));
+      }
+    }
+    return sections;
+  }
+
+  private static List<Disk> in(Map<String, String> values, Use drives, Predicate<String> shared) {
+    List<Disk> disks = new ArrayList<>();
+    values.forEach(
+        (key, value) -> {
+          if (DRIVE.matcher(key).matches()) {
+            disk(key, value, drives, shared).ifPresent(disks::add);
+          } else if (key.matches("unused[0-9]+")) {
+            disk(key, value, Use.UNUSED, shared).ifPresent(disks::add);
+          } else if (key.equals("vmstate")) {
+            disk(key, value, Use.MEMORY, shared).ifPresent(disks::add);
+          }
+        });
+    return disks;
+  }
+
+  private static Optional<Disk> disk(String key, String value, Use use, Predicate<String> shared) {
+    PropertyString drive;
+    try {
+      drive = PropertyString.parse(value, "file");
+    } catch (InvalidInput unreadable) {
+      return Optional.empty(); // the guest starts on no node with this line
+    }
+    String file = drive.get("file").or(() -> drive.get("volume")).orElse("");
+    if (drive.get("media").filter("cdrom"::equals).isPresent() || SEED.matcher(file).matches()) {
+      return Optional.empty();
+    }
+    if (file.startsWith("/")) {
+      boolean everywhere = drive.get("shared").flatMap(Flag::parse).orElse(false);
+      return everywhere || use == Use.UNUSED
+          ? Optional.empty()
+          : Optional.of(new Disk(key, file, 0, Use.HOST_DEVICE));
+    }
+    int colon = file.indexOf(':');
+    if (colon < 1 || shared.test(file.substring(0, colon))) {
+      return Optional.empty();
+    }
+    boolean replicated = drive.get("replicate").flatMap(Flag::parse).orElse(true);
+    return Optional.of(
+        new Disk(
+            key,
+            BASE_PREFIX.matcher(file).replaceFirst(":"),
+            bytes(drive.get("size").orElse("")),
+            replicated || use == Use.UNUSED ? use : Use.EXCLUDED));
+  }
+
+  private static long bytes(String size) {
+    Matcher parts = SIZE.matcher(size.toUpperCase(Locale.ROOT));
+    if (!parts.matches()) {
+      return 0;
+    }
+    int power = parts.group(2).isEmpty() ? 0 : "KMGT".indexOf(parts.group(2)) + 1;
+    return new BigDecimal(parts.group(1))
+        .multiply(BigDecimal.valueOf(1L << (10 * power)))
+        .min(BigDecimal.valueOf(999_999_999_999_999_999L))
+        .longValue();
+  }
+}

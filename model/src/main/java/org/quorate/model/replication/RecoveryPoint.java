@@ -1,0 +1,54 @@
+package org.quorate.model.replication;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.NodeName;
+
+/**
+ * One point-in-time copy of a guest's disks on one node.
+ *
+ * @param id random; the node's own record of its replica has the same one
+ * @param seconds since 1970, for display and for age limits
+ * @param sequence orders a guest's recovery points without relying on clocks
+ * @param complete whether the node confirmed it; otherwise it may or may not have arrived
+ * @param diverged whether it holds writes that the guest lost by failing over to an older point
+ * @param disks by volume
+ */
+public record RecoveryPoint(
+    NodeName node,
+    int job,
+    String id,
+    long seconds,
+    long sequence,
+    boolean complete,
+    boolean diverged,
+    SortedMap<String, Disk> disks) {
+  /** Which disk the copy of a volume is of, and its size then. */
+  public record Disk(String identity, long bytes) {}
+
+  public RecoveryPoint {
+    disks = Collections.unmodifiableSortedMap(new TreeMap<>(disks));
+  }
+
+  public Optional<Disk> disk(String volume) {
+    return Optional.ofNullable(disks.get(volume));
+  }
+
+  /** Confirmed by its node, which has only these of its volumes. */
+  RecoveryPoint confirmed(Set<String> present) {
+    SortedMap<String, Disk> kept = new TreeMap<>(disks);
+    kept.keySet().retainAll(present);
+    return new RecoveryPoint(node, job, id, seconds, sequence, true, diverged, kept);
+  }
+
+  RecoveryPoint asDiverged() {
+    return new RecoveryPoint(node, job, id, seconds, sequence, complete, true, disks);
+  }
+
+  RecoveryPoint on(NodeName other) {
+    return new RecoveryPoint(other, job, id, seconds, sequence, complete, diverged, disks);
+  }
+}

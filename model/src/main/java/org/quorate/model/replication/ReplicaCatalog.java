@@ -1,0 +1,172 @@
+package org.quorate.model.replication;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+
+/**
+ * The identities of a replicated guest and its disks, and the recovery points that other nodes
+ * hold. Guest ids and volume names are reused; identities are not. Only the guest's node changes
+ * it. See docs/design/0014-replication.md; {@link ReplicaCatalogText} has the file format.
+ *
+ * @param guest random, and gone with the guest
+ * @param generation as {@link LocalDisks#generation()} when the disks got their identities
+ * @param sequence the last one given to a recovery point
+ * @param resumedSeconds the recovery point from which the guest last started; 0 if it never did
+ * @param disks the identity of each volume that was ever sent and is still the same disk
+ * @param points for each node at most one complete point, and one that may have arrived since
+ */
+public record ReplicaCatalog(
+    String guest,
+    String generation,
+    long sequence,
+    long resumedSeconds,
+    SortedMap<String, String> disks,
+    List<RecoveryPoint> points) {
+  public ReplicaCatalog {
+    disks = Collections.unmodifiableSortedMap(new TreeMap<>(disks));
+    points =
+        points.stream()
+            .sorted(
+                Comparator.comparing(RecoveryPoint::node).thenComparing(RecoveryPoint::sequence))
+            .toList();
+  }
+
+  /** The file's path below {@code /etc/pve}. */
+  public static String path(VmId vmid) {
+    return "replicas/" + vmid;
+  }
+
+  /** Of a guest that has no replicas yet. */
+  public static ReplicaCatalog empty(String guest, LocalDisks config) {
+    return new ReplicaCatalog(guest, config.generation(), 0, 0, new TreeMap<>(), List.of());
+  }
+
+  /** Changes when the guest is destroyed, restored or rolled back. */
+  public String identity() {
+    return guest + "-" + generation;
+  }
+
+  /**
+   * Forgets the identities of disks that left the configuration or are being rewritten. A volume
+   * that gets such a name later is another disk.
+   */
+  public ReplicaCatalog following(LocalDisks config) {
+    SortedMap<String, String> same = new TreeMap<>(disks);
+    boolean continuous = generation.equals(config.generation()) && !config.rewriting();
+    same.keySet().removeIf(volume -> !continuous || config.disk(volume).isEmpty());
+    return new ReplicaCatalog(guest, config.generation(), sequence, resumedSeconds, same, points);
+  }
+
+  /** Gives an identity to each of these volumes that has none. */
+  public ReplicaCatalog identifying(Collection<String> volumes, Supplier<String> random) {
+    SortedMap<String, String> all = new TreeMap<>(disks);
+    volumes.forEach(volume -> all.computeIfAbsent(volume, unknown -> random.get()));
+    return new ReplicaCatalog(guest, generation, sequence, resumedSeconds, all, points);
+  }
+
+  public Optional<RecoveryPoint> point(NodeName node, String id) {
+    return points.stream().filter(p -> p.node().equals(node) && p.id().equals(id)).findFirst();
+  }
+
+  /** The last point that the node confirmed. */
+  public Optional<RecoveryPoint> replica(NodeName node) {
+    return points.stream().filter(p -> p.node().equals(node) && p.complete()).findFirst();
+  }
+
+  /** Whether the point's copy of the volume is of the disk that has this name now. */
+  public boolean holds(RecoveryPoint point, String volume) {
+    return point.disk(volume).filter(disk -> disk.identity().equals(disks.get(volume))).isPresent();
+  }
+
+  /**
+   * Records a point before any of it is sent.
+   *
+   * @param bytes the size of each volume; all of them have an identity
+   */
+  public ReplicaCatalog sending(
+      NodeName node, int job, String id, long seconds, Map<String, Long> bytes) {
+    SortedMap<String, RecoveryPoint.Disk> sent = new TreeMap<>();
+    disks.forEach(
+        (volume, identity) -> {
+          Long size = bytes.get(volume);
+          if (size != null) {
+            sent.put(volume, new RecoveryPoint.Disk(identity, size));
+          }
+        });
+    List<RecoveryPoint> all = new ArrayList<>(points);
+    all.removeIf(point -> point.node().equals(node) && !point.complete());
+    all.add(new RecoveryPoint(node, job, id, seconds, sequence + 1, false, false, sent));
+    return new ReplicaCatalog(guest, generation, sequence + 1, resumedSeconds, disks, all);
+  }
+
+  /**
+   * Records what a node says it has. Its earlier points are gone; a later one may still arrive.
+   *
+   * @param id its replica's point; one that this catalog does not list counts as no replica
+   * @param present the volumes of that point that it still has
+   */
+  public ReplicaCatalog reported(NodeName node, Optional<String> id, Set<String> present) {
+    Optional<RecoveryPoint> known = id.flatMap(one -> point(node, one));
+    long reached = known.map(RecoveryPoint::sequence).orElse(-1L);
+    List<RecoveryPoint> all = new ArrayList<>(points);
+    all.removeIf(p -> p.node().equals(node) && (p.complete() || p.sequence() <= reached));
+    known.ifPresent(point -> all.add(point.confirmed(present)));
+    return with(all);
+  }
+
+  /**
+   * Lists a replica made before there were catalogs, trusting its volumes' names as its maker did.
+   * It is older than every point sent since.
+   */
+  public ReplicaCatalog adopting(
+      NodeName node, int job, String id, long seconds, Map<String, Long> bytes) {
+    RecoveryPoint sent = sending(node, job, id, seconds, bytes).point(node, id).orElseThrow();
+    boolean diverged = resumedSeconds > 0 && seconds > resumedSeconds;
+    List<RecoveryPoint> all = new ArrayList<>(points);
+    all.add(new RecoveryPoint(node, job, id, seconds, 0, true, diverged, sent.disks()));
+    return with(all);
+  }
+
+  /** After a migration to a replica, the disks that stay on the source are that same point. */
+  public ReplicaCatalog leaving(NodeName source, NodeName target) {
+    List<RecoveryPoint> all = new ArrayList<>(without(source).points);
+    replica(target).ifPresent(point -> all.add(point.on(source)));
+    return with(all);
+  }
+
+  /**
+   * The guest starts from a node's replica, which stops being one. Newer points elsewhere now hold
+   * writes that the guest does not have.
+   */
+  public ReplicaCatalog resumedFrom(NodeName node, long fromSequence, long fromSeconds) {
+    List<RecoveryPoint> all = new ArrayList<>();
+    for (RecoveryPoint point : without(node).points) {
+      boolean newer =
+          point.sequence() > fromSequence
+              || point.sequence() == 0 && fromSequence == 0 && point.seconds() > fromSeconds;
+      all.add(newer ? point.asDiverged() : point);
+    }
+    return new ReplicaCatalog(guest, generation, sequence, fromSeconds, disks, all);
+  }
+
+  /** The node has no replica. */
+  public ReplicaCatalog without(NodeName node) {
+    return with(points.stream().filter(Predicate.not(p -> p.node().equals(node))).toList());
+  }
+
+  private ReplicaCatalog with(List<RecoveryPoint> all) {
+    return new ReplicaCatalog(guest, generation, sequence, resumedSeconds, disks, all);
+  }
+}

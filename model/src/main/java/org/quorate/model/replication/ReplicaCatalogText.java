@@ -1,0 +1,137 @@
+package org.quorate.model.replication;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.NodeName;
+
+/**
+ * The file {@code /etc/pve/replicas/VMID}.
+ *
+ * <pre>
+ * guest IDENTITY GENERATION SEQUENCE RESUMED
+ * disk VOLUME IDENTITY
+ * point NODE JOB ID SECONDS SEQUENCE complete|sending current|diverged VOLUME=IDENTITY=BYTES ...
+ * </pre>
+ */
+public final class ReplicaCatalogText {
+  private static final String ID = "([0-9a-f]{16})";
+  private static final String NUMBER = "([0-9]{1,18})";
+  private static final Pattern GUEST = words("guest", ID, ID, NUMBER, NUMBER);
+  private static final Pattern DISK = words("disk", "(\\S+)", ID);
+  private static final Pattern POINT =
+      words(
+          "point",
+          "(\\S+)",
+          "([0-9]{1,9})",
+          ID,
+          NUMBER,
+          NUMBER,
+          "(complete|sending)",
+          "(current|diverged)( .*|)");
+  private static final Pattern COPY = Pattern.compile("([^=]+)=" + ID + "=" + NUMBER);
+
+  /** Stands in for an identity that cannot be read. */
+  private static final String UNKNOWN = "0".repeat(16);
+
+  private ReplicaCatalogText() {}
+
+  private static Pattern words(String... words) {
+    return Pattern.compile(String.join(" ", words));
+  }
+
+  /** Reads any text. What a damaged line listed counts as absent and is sent again. */
+  public static ReplicaCatalog parse(String text) {
+    SortedMap<String, String> disks = new TreeMap<>();
+    List<RecoveryPoint> points = new ArrayList<>();
+    String guest = UNKNOWN;
+    String generation = UNKNOWN;
+    long sequence = 0;
+    long resumed = 0;
+    for (String line : text.lines().map(String::strip).toList()) {
+      Matcher head = GUEST.matcher(line);
+      Matcher disk = DISK.matcher(line);
+      if (head.matches()) {
+        guest = head.group(1);
+        generation = head.group(2);
+        sequence = Long.parseLong(head.group(3));
+        resumed = Long.parseLong(head.group(4));
+      } else if (disk.matches()) {
+        disks.put(disk.group(1), disk.group(2));
+      } else {
+        point(line).ifPresent(points::add);
+      }
+    }
+    for (RecoveryPoint point : points) {
+      sequence = Math.max(sequence, point.sequence());
+    }
+    return new ReplicaCatalog(guest, generation, sequence, resumed, disks, points);
+  }
+
+  private static Optional<RecoveryPoint> point(String line) {
+    Matcher point = POINT.matcher(line);
+    if (!point.matches()) {
+      return Optional.empty();
+    }
+    SortedMap<String, RecoveryPoint.Disk> disks = new TreeMap<>();
+    for (String word : point.group(8).split(" ", -1)) {
+      Matcher copy = COPY.matcher(word);
+      if (copy.matches()) {
+        disks.put(
+            copy.group(1), new RecoveryPoint.Disk(copy.group(2), Long.parseLong(copy.group(3))));
+      }
+    }
+    return NodeName.of(point.group(1))
+        .map(
+            node ->
+                new RecoveryPoint(
+                    node,
+                    Integer.parseInt(point.group(2)),
+                    point.group(3),
+                    Long.parseLong(point.group(4)),
+                    Long.parseLong(point.group(5)),
+                    point.group(6).equals("complete"),
+                    point.group(7).equals("diverged"),
+                    disks));
+  }
+
+  public static String text(ReplicaCatalog catalog) {
+    StringBuilder text = new StringBuilder();
+    line(
+        text,
+        List.of(
+            "guest",
+            catalog.guest(),
+            catalog.generation(),
+            catalog.sequence(),
+            catalog.resumedSeconds()));
+    catalog.disks().forEach((volume, identity) -> line(text, List.of("disk", volume, identity)));
+    for (RecoveryPoint point : catalog.points()) {
+      List<Object> words =
+          new ArrayList<>(
+              List.of(
+                  "point",
+                  point.node(),
+                  point.job(),
+                  point.id(),
+                  point.seconds(),
+                  point.sequence(),
+                  point.complete() ? "complete" : "sending",
+                  point.diverged() ? "diverged" : "current"));
+      point
+          .disks()
+          .forEach(
+              (volume, disk) -> words.add(volume + "=" + disk.identity() + "=" + disk.bytes()));
+      line(text, words);
+    }
+    return text.toString();
+  }
+
+  private static void line(StringBuilder text, List<Object> words) {
+    text.append(String.join(" ", words.stream().map(String::valueOf).toList())).append('\n');
+  }
+}

@@ -1,0 +1,113 @@
+package org.quorate.model.replication;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
+import org.quorate.model.config.SharedStorage;
+
+/** Reads {@link GuestReplicas} from the cluster's files. Jobs and storages are read once. */
+public final class ReplicaLookup {
+  /** The files below {@code /etc/pve}. */
+  @FunctionalInterface
+  public interface Files {
+    /** Empty if the file does not exist. */
+    Optional<String> read(String path) throws IOException;
+  }
+
+  private final Files files;
+  private final List<ReplicationJob> jobs = new ArrayList<>();
+  private final Set<String> shared = new HashSet<>();
+
+  public ReplicaLookup(Files files) throws IOException {
+    this.files = files;
+    for (Section section : sections(ReplicationJob.FILE)) {
+      try {
+        // A schedule or rate that cannot be read stops the job, but its replica is still there.
+        jobs.add(ReplicationJob.of(section.without("schedule").without("rate")));
+      } catch (InvalidInput notAJob) {
+        continue;
+      }
+    }
+    for (Section storage : sections("storage.cfg")) {
+      if (storage.get("shared").flatMap(Flag::parse).orElse(SharedStorage.isType(storage.type()))) {
+        shared.add(storage.id());
+      }
+    }
+  }
+
+  private List<Section> sections(String file) throws IOException {
+    return SectionConfig.parse(files.read(file).orElse("")).sections();
+  }
+
+  /** The guest's jobs that are not being removed; without their schedules and rates. */
+  public List<ReplicationJob> jobs(VmId vmid) {
+    return jobs.stream()
+        .filter(job -> job.guest().equals(vmid) && job.removal() == ReplicationJob.Removal.NONE)
+        .toList();
+  }
+
+  public LocalDisks disks(String config) {
+    return LocalDisks.of(config, shared::contains);
+  }
+
+  /**
+   * The replicas that the guest's jobs maintain.
+   *
+   * @return empty if the guest has no job or is not on that node
+   */
+  public Optional<GuestReplicas> of(VmId vmid, NodeName owner) throws IOException {
+    List<ReplicationJob> own = jobs(vmid);
+    Optional<String> config =
+        own.isEmpty()
+            ? Optional.empty()
+            : files.read("nodes/" + owner + "/qemu-server/" + vmid + ".conf");
+    if (config.isEmpty()) {
+      return Optional.empty();
+    }
+    LocalDisks disks = disks(config.get());
+    Optional<ReplicaCatalog> catalog =
+        files.read(ReplicaCatalog.path(vmid)).map(ReplicaCatalogText::parse);
+    SortedMap<NodeName, ReplicaState> replicas =
+        catalog.isPresent() ? listed(catalog.get(), own, disks) : uncatalogued(owner, own, disks);
+    replicas.remove(owner);
+    return Optional.of(new GuestReplicas(owner, disks, replicas));
+  }
+
+  /** A job's replica counts before the job is reversed, too: its number is enough. */
+  private static SortedMap<NodeName, ReplicaState> listed(
+      ReplicaCatalog catalog, List<ReplicationJob> jobs, LocalDisks disks) {
+    SortedMap<NodeName, ReplicaState> replicas = new TreeMap<>();
+    for (RecoveryPoint point : catalog.points()) {
+      if (point.complete() && jobs.stream().anyMatch(job -> job.number() == point.job())) {
+        replicas.put(point.node(), GuestReplicas.state(catalog, point, disks));
+      }
+    }
+    return replicas;
+  }
+
+  /** What a node published before there were catalogs, unless it predates the guest. */
+  private SortedMap<NodeName, ReplicaState> uncatalogued(
+      NodeName owner, List<ReplicationJob> jobs, LocalDisks disks) throws IOException {
+    SortedMap<NodeName, ReplicaState> replicas = new TreeMap<>();
+    for (var told : ReplicaTimes.parse(files.read(ReplicaTimes.path(owner)).orElse(""))) {
+      boolean maintained =
+          jobs.stream()
+              .anyMatch(job -> job.id().equals(told.job()) && job.target().equals(told.node()));
+      if (maintained && told.seconds() >= disks.createdSeconds()) {
+        replicas.put(told.node(), GuestReplicas.uncatalogued(told.node(), told.seconds(), disks));
+      }
+    }
+    return replicas;
+  }
+}

@@ -1,0 +1,74 @@
+package org.quorate.model.replication;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.quorate.model.NodeName;
+
+/**
+ * Whether a guest can start from one node's replica, and how old that is.
+ *
+ * @param seconds of its recovery point, since 1970
+ * @param sequence as {@link RecoveryPoint#sequence()}
+ * @param gaps the required disks that it does not provide
+ */
+public record ReplicaState(NodeName node, long seconds, long sequence, List<Gap> gaps) {
+  /** Equal for replicas of the same point. */
+  public static final Comparator<ReplicaState> NEWEST_FIRST =
+      Comparator.comparingLong(ReplicaState::sequence)
+          .thenComparingLong(ReplicaState::seconds)
+          .reversed();
+
+  /** Why a replica does not provide a disk. */
+  public enum Reason {
+    MISSING("is not in the replica", true),
+    REPLACED("was replaced, restored or rolled back after the last sync", true),
+    RESIZED("was resized after the last sync", true),
+    EXCLUDED("has replicate=0", false),
+    HOST_DEVICE("is a device of the host", false),
+    MEMORY("is on local storage, and hibernation state is not replicated", false);
+
+    private final String text;
+    private final boolean closedBySync;
+
+    Reason(String text, boolean closedBySync) {
+      this.text = text;
+      this.closedBySync = closedBySync;
+    }
+
+    /** Whether the job's next run closes the gap. */
+    public boolean isClosedBySync() {
+      return closedBySync;
+    }
+  }
+
+  /**
+   * A disk that a replica does not provide.
+   *
+   * @param key its option, {@code scsi1}
+   */
+  public record Gap(String key, Reason reason) {
+    @Override
+    public String toString() {
+      return key + " " + reason.text;
+    }
+  }
+
+  public ReplicaState {
+    gaps = List.copyOf(gaps);
+  }
+
+  public boolean canStart() {
+    return gaps.isEmpty();
+  }
+
+  /** Whether the guest's disks changed in a way that calls for a sync now. */
+  public boolean isOutdated() {
+    return gaps.stream().anyMatch(gap -> gap.reason().isClosedBySync());
+  }
+
+  /** For example {@code scsi1 is not in the replica, scsi2 has replicate=0}. */
+  public String gapsText() {
+    return gaps.stream().map(Gap::toString).collect(Collectors.joining(", "));
+  }
+}
