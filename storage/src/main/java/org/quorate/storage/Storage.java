@@ -136,9 +136,9 @@ public interface Storage {
 
   /**
    * Finishes what an earlier daemon or release left behind, such as an interrupted {@code
-   * saferemove}. Returns at once: the work runs in the background, and failures are logged.
+   * saferemove}. It can take as long as writing a whole disk.
    */
-  default void recover() {}
+  default void recover() throws IOException {}
 
   /** How full it is. */
   Space space() throws IOException;

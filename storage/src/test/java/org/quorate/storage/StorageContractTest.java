@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -294,6 +295,76 @@ class StorageContractTest {
     storage.free(disk);
     storage.free(other);
     assertThat(kind.files() ? List.of(images().toFile().list()) : host.devices()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LVMTHIN", "ZFS", "RBD"})
+  void aSnapshotIsReadAsARawImageOfItsOwnSize(Kind kind) throws Exception {
+    Storage storage = storage(kind);
+    VolumeId disk = storage.allocate(TEMPLATE, kind.format, SIZE).id();
+    VolumeSnapshots snapshots = storage.snapshots(disk).orElseThrow();
+    write(kind, storage, disk, 1);
+    snapshots.take("first");
+    write(kind, storage, disk, 2);
+    storage.grow(disk, DiskSize.parse("8M"), false);
+    try (VolumeSnapshots.RawImage image = snapshots.open("first").orElseThrow()) {
+      assertThat(image.size()).isEqualTo(SIZE);
+      assertThat(host.readAt(image.address())).isEqualTo("pattern 1");
+    }
+    assertThatThrownBy(() -> snapshots.open("other")).hasMessageContaining("no snapshot 'other'");
+    storage.free(disk);
+    assertThat(host.devices()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LVMTHIN", "ZFS", "RBD"})
+  void snapshotsFollowTheirDiskAndNotItsName(Kind kind) throws Exception {
+    Storage storage = storage(kind);
+    VolumeId disk = storage.allocate(TEMPLATE, kind.format, SIZE).id();
+    storage.snapshots(disk).orElseThrow().take("first");
+    VolumeId given = storage.give(disk, CLONE).id();
+    assertThat(storage.allocate(TEMPLATE, kind.format, SIZE).id()).isEqualTo(disk);
+    assertThat(storage.snapshots(disk).orElseThrow().has("first")).isFalse();
+    assertThat(storage.snapshots(given).orElseThrow().has("first")).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LVM", "LVMTHIN", "ZFS", "RBD"})
+  void newVolumesReadAsZerosOnlyWhereThatIsGuaranteed(Kind kind) throws Exception {
+    Storage storage = storage(kind);
+    assertThat(storage.allocatesZeroed()).isEqualTo(kind != Kind.LVM);
+    if (kind == Kind.LVMTHIN) {
+      host.run(List.of("lvchange", "--zero", "n", "node1/data"));
+      try {
+        assertThat(storage.allocatesZeroed()).isFalse();
+      } finally {
+        host.run(List.of("lvchange", "--zero", "y", "node1/data"));
+      }
+    }
+  }
+
+  @Test
+  void proxmoxVesReplicationSnapshotsDoNotBlockARollbackAndCanBeDeleted() throws Exception {
+    Storage storage = storage(Kind.ZFS);
+    VolumeId disk = storage.allocate(TEMPLATE, DiskFormat.RAW, SIZE).id();
+    VolumeSnapshots snapshots = storage.snapshots(disk).orElseThrow();
+    String older = "__replicate_100-0_1760000000__";
+    String newer = "__replicate_100-1_1760000900__";
+    write(Kind.ZFS, storage, disk, 1);
+    for (String name : List.of(older, "first", newer, "second")) {
+      snapshots.take(name);
+    }
+    write(Kind.ZFS, storage, disk, 2);
+    assertThat(snapshots.inTheWay("first")).containsExactly("second");
+    assertThatThrownBy(() -> snapshots.rollback("first")).hasMessageContaining("Delete second");
+    assertThat(snapshots.has(newer)).isTrue();
+    snapshots.delete("second");
+    snapshots.rollback("first");
+    assertThat(holds(Kind.ZFS, storage, disk, 1)).isTrue();
+    assertThat(snapshots.has(older)).isTrue();
+    storage.deleteForeignReplicationSnapshots(disk);
+    assertThat(host.devices())
+        .containsExactlyInAnyOrder("rpool/data/vm-100-disk-0", "rpool/data/vm-100-disk-0@first");
   }
 
   @ParameterizedTest

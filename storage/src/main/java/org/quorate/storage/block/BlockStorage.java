@@ -9,9 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
-import org.quorate.model.config.Flag;
+import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Storage;
@@ -34,14 +36,28 @@ public final class BlockStorage implements Storage {
   private final Pool pool;
   private final Exclusion exclusion;
 
-  /** Lets one node of the cluster at a time choose names in a storage that all share. */
+  /** Lets one node of the cluster at a time change a storage that all share. */
   public interface Exclusion {
     /** What is done alone. */
     interface Work<T> {
       T run() throws IOException;
     }
 
+    /**
+     * Runs the work under the lock; the work may call this again.
+     *
+     * @throws InterruptedException only while waiting, before the work has begun
+     */
     <T> T alone(Work<T> work) throws IOException, InterruptedException;
+
+    /** As {@link #alone}, for work that is skipped while another holds the lock. */
+    default void ifFree(Work<?> work) throws IOException {
+      try {
+        var result = alone(work);
+      } catch (InterruptedException stopped) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   private BlockStorage(StorageDefinition definition, Pool pool, Exclusion exclusion) {
@@ -56,22 +72,28 @@ public final class BlockStorage implements Storage {
     return new BlockStorage(definition, RbdPool.of(definition, client, programs), exclusion);
   }
 
+  /** As {@link #of(GroupUsers, Programs, Exclusion)}, for the only storage of a single host. */
+  public static BlockStorage of(
+      StorageDefinition definition, Programs programs, Exclusion exclusion) {
+    return of(new GroupUsers(new NodeName("localhost"), List.of(definition)), programs, exclusion);
+  }
+
   /**
+   * Volumes of LVM or ZFS.
+   *
    * @param programs runs the host's programs
    * @throws InvalidInput when storage.cfg does not say what it is cut from
    */
-  public static BlockStorage of(
-      StorageDefinition definition, Programs programs, Exclusion exclusion) {
+  public static BlockStorage of(GroupUsers users, Programs programs, Exclusion exclusion) {
+    StorageDefinition definition = users.own();
     Pool pool =
         switch (definition.type()) {
-          case "lvm" -> new LvmPool(programs, definition.needed("vgname"), "");
-          case "lvmthin" ->
-              new LvmPool(programs, definition.needed("vgname"), definition.needed("thinpool"));
+          case "lvm", "lvmthin" -> new LvmPool(users, programs, exclusion);
           case "zfspool" ->
               new ZfsPool(
                   programs,
                   definition.needed("pool"),
-                  definition.option("sparse").flatMap(Flag::parse).orElse(false),
+                  definition.flag("sparse", false),
                   definition.option("blocksize").orElse(""));
           default -> throw new IllegalArgumentException(definition.type());
         };
@@ -94,6 +116,16 @@ public final class BlockStorage implements Storage {
   }
 
   @Override
+  public void deactivate(VolumeId volume) throws IOException {
+    pool.deactivate(name(volume));
+  }
+
+  @Override
+  public void recover() throws IOException {
+    pool.recover();
+  }
+
+  @Override
   public boolean allocatesZeroed() throws IOException {
     return pool.allocatesZeroed();
   }
@@ -105,7 +137,7 @@ public final class BlockStorage implements Storage {
 
   @Override
   public Optional<Volume> find(VolumeId volume) throws IOException {
-    return pool.volume(name(volume)).map(cut -> new Volume(volume, DiskFormat.RAW, cut.size()));
+    return pool.volume(name(volume)).map(cut -> volume(volume, cut));
   }
 
   @Override
@@ -115,10 +147,25 @@ public final class BlockStorage implements Storage {
         .forEach(
             (name, cut) -> {
               if (NAME.matcher(name).matches()) {
-                volumes.add(new Volume(id(name, cut.origin()), DiskFormat.RAW, cut.size()));
+                volumes.add(volume(id(name, cut.origin()), cut));
               }
             });
     return volumes;
+  }
+
+  /** The size of a qcow2 volume is that of its device, which is more than the guest sees. */
+  private static Volume volume(VolumeId id, Pool.Cut cut) {
+    return new Volume(id, DirectoryLayout.format(id), cut.size());
+  }
+
+  /** Proxmox VE's qcow2 volumes name their backing volumes, and need space for their tables. */
+  private static void refuseQcow2(VolumeId volume, String action) {
+    if (DirectoryLayout.format(volume) == DiskFormat.QCOW2) {
+      throw new InvalidInput(
+          ("cannot %s '%s': qcow2 on a block storage (snapshot-as-volume-chain) is not supported"
+                  + " for this. Convert the disk to raw first")
+              .formatted(action, volume));
+    }
   }
 
   private VolumeId id(String name, String origin) {
@@ -133,7 +180,10 @@ public final class BlockStorage implements Storage {
   }
 
   private String next(VmId vmid) throws IOException {
-    Set<String> taken = pool.volumes().keySet();
+    Set<String> taken =
+        pool.takenNames().stream()
+            .map(name -> name.replaceFirst("^base-", "vm-").replaceFirst("\\.qcow2$", ""))
+            .collect(Collectors.toSet());
     int number = 0;
     while (taken.contains("vm-" + vmid + "-disk-" + number)) {
       number++;
@@ -149,6 +199,7 @@ public final class BlockStorage implements Storage {
   @Override
   public Volume renamed(VolumeId from, VolumeId to) throws IOException {
     if (!from.equals(to) && pool.volume(name(from)).isPresent()) {
+      refuseQcow2(from, "rename");
       if (to.isBase()) {
         pool.toBase(name(from), name(to));
       } else {
@@ -159,7 +210,7 @@ public final class BlockStorage implements Storage {
   }
 
   @Override
-  public Optional<VolumeSnapshots> snapshots(VolumeId disk) {
+  public Optional<VolumeSnapshots> snapshots(VolumeId disk) throws IOException {
     return pool.snapshots(name(disk));
   }
 
@@ -170,6 +221,7 @@ public final class BlockStorage implements Storage {
 
   @Override
   public Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
+    refuseQcow2(disk, "reassign");
     return exclusion.alone(
         () -> {
           String name = next(to);
@@ -181,6 +233,7 @@ public final class BlockStorage implements Storage {
 
   @Override
   public Volume link(VolumeId base, VmId vmid) throws IOException, InterruptedException {
+    refuseQcow2(base, "create a linked clone of");
     return exclusion.alone(
         () -> {
           String name = next(vmid);
@@ -196,7 +249,8 @@ public final class BlockStorage implements Storage {
     requireRaw(format);
     return exclusion.alone(
         () -> {
-          if (pool.volume(name).isPresent()) {
+          Set<String> taken = pool.takenNames();
+          if (taken.contains(name) || taken.contains(name + ".qcow2")) {
             throw new FileAlreadyExistsException(definition.id() + ":" + name);
           }
           return made(vmid, name, size);
@@ -225,6 +279,7 @@ public final class BlockStorage implements Storage {
 
   @Override
   public Volume grow(VolumeId volume, DiskSize size, boolean inUse) throws IOException {
+    refuseQcow2(volume, "resize");
     Volume now = find(volume).orElseThrow(() -> absent(volume));
     if (size.compareTo(now.size()) <= 0) {
       return now;
@@ -243,9 +298,7 @@ public final class BlockStorage implements Storage {
     if (volume.owner().isEmpty()) {
       throw new InvalidInput("volume '" + volume + "' is not a guest's disk");
     }
-    if (pool.volume(name).isPresent()) {
-      pool.remove(name);
-    }
+    pool.remove(name);
   }
 
   @Override

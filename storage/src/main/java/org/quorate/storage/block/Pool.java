@@ -3,6 +3,7 @@ package org.quorate.storage.block;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskSize;
@@ -34,15 +35,21 @@ interface Pool {
     return Optional.ofNullable(volumes().get(name));
   }
 
+  /** The names that a new volume cannot have. */
+  default Set<String> takenNames() throws IOException {
+    return volumes().keySet();
+  }
+
   void create(VmId vmid, String name, DiskSize size) throws IOException;
 
   /** Makes an existing volume at least so large. */
   void grow(String name, DiskSize size) throws IOException;
 
+  /** Removes a volume with its snapshots; one that is gone is fine. */
   void remove(String name) throws IOException;
 
   /** As {@link Storage#snapshots}. */
-  Optional<VolumeSnapshots> snapshots(String name);
+  Optional<VolumeSnapshots> snapshots(String name) throws IOException;
 
   /** As {@link Storage#changes}. */
   default Optional<VolumeChanges> changes(String name) {
@@ -72,6 +79,12 @@ interface Pool {
 
   /** Makes an existing volume's device appear. */
   void activate(String name) throws IOException;
+
+  /** As {@link Storage#deactivate}. */
+  default void deactivate(String name) throws IOException {}
+
+  /** As {@link Storage#recover}. */
+  default void recover() throws IOException {}
 
   Path device(String name);
 

@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -120,6 +122,13 @@ final class RbdPool implements Pool {
     return volumes;
   }
 
+  @Override
+  public Set<String> takenNames() throws IOException {
+    Set<String> names = new TreeSet<>();
+    json(List.of("ls")).forEach(image -> names.add(image.asString("")));
+    return names;
+  }
+
   private Cut cut(JsonNode image) {
     JsonNode parent = image.path("parent");
     boolean linked =
@@ -162,6 +171,9 @@ final class RbdPool implements Pool {
 
   @Override
   public void remove(String name) throws IOException {
+    if (volume(name).isEmpty()) {
+      return;
+    }
     deleteCloned(name);
     rbdToEnd(List.of("snap", "purge"), "--image", name, "--no-progress");
     WHILE_WATCHED.run(() -> rbdToEnd(List.of("rm"), "--image", name, "--no-progress"));

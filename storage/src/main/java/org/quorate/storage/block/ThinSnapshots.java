@@ -1,9 +1,11 @@
 package org.quorate.storage.block;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import org.quorate.storage.SnapshotName;
 import org.quorate.storage.VolumeSnapshots;
 
@@ -14,61 +16,84 @@ final class ThinSnapshots implements VolumeSnapshots {
 
   private static final String LAST = "last_";
 
-  private final LvmPool pool;
+  private final VolumeGroup group;
   private final String volume;
 
-  ThinSnapshots(LvmPool pool, String volume) {
-    this.pool = pool;
+  ThinSnapshots(VolumeGroup group, String volume) {
+    this.group = group;
     this.volume = volume;
+  }
+
+  /** The volume that a rollback's temporary volume belongs to; any other name is returned as is. */
+  static String volumeOf(String name) {
+    return name.replaceFirst("^(" + NEXT + "|" + LAST + ")", "");
+  }
+
+  /** Creates a thin volume that begins as another one, and can be activated like any other. */
+  static void create(VolumeGroup group, String origin, String name, List<String> tags)
+      throws IOException {
+    List<String> argv = new ArrayList<>(List.of("lvcreate", "--yes", "--name", name));
+    tags.forEach(tag -> argv.addAll(List.of("--addtag", tag)));
+    argv.addAll(List.of("--setactivationskip", "n", "--snapshot", group.qualified(origin)));
+    group.change(argv);
   }
 
   /** Also puts right what a daemon left that ended while the volume went back. */
   @Override
   public boolean has(String name) throws IOException {
-    Set<String> there = pool.volumes().keySet();
+    Set<String> there = group.volumes().keySet();
     if (there.contains(LAST + volume) && !there.contains(volume)) {
-      pool.rename(LAST + volume, volume);
+      group.rename(LAST + volume, volume);
     }
     return there.contains(SnapshotName.of(volume, name));
   }
 
   @Override
   public Optional<RawImage> open(String name) throws IOException {
-    String snapshot = SnapshotName.of(volume, name);
-    Pool.Cut found = pool.volume(snapshot).orElseThrow(() -> Pool.noSnapshot(volume, name));
-    pool.activate(snapshot);
-    return Optional.of(new RawImage(pool.address(snapshot), found.size(), () -> {}));
+    LogicalVolume snapshot = group.volumes().get(SnapshotName.of(volume, name));
+    if (snapshot == null) {
+      throw Pool.noSnapshot(volume, name);
+    }
+    new LvmActivation(group).activate(snapshot);
+    String device = group.device(snapshot.name()).toString();
+    return Optional.of(new RawImage(device, snapshot.size(), () -> {}));
   }
 
   @Override
   public void take(String name) throws IOException {
-    pool.snapshot(volume, SnapshotName.of(volume, name));
+    create(group, volume, SnapshotName.of(volume, name), List.of());
   }
 
   @Override
   public void delete(String name) throws IOException {
-    pool.removeAlone(SnapshotName.of(volume, name));
+    group.remove(SnapshotName.of(volume, name));
   }
 
   /** The volume has its name but for the moment between two renamings. */
   @Override
   public void rollback(String name) throws IOException {
+    boolean exists = has(name); // first, or the only copy of the last state would be removed below
+    SortedMap<String, LogicalVolume> all = group.volumes();
+    LogicalVolume present = all.get(volume);
+    if (!exists || present == null) {
+      throw Pool.noSnapshot(volume, name);
+    }
     for (String left : List.of(NEXT + volume, LAST + volume)) {
-      if (pool.volumes().containsKey(left)) {
-        pool.removeAlone(left);
+      if (all.containsKey(left)) {
+        group.remove(left);
       }
     }
-    pool.snapshot(SnapshotName.of(volume, name), NEXT + volume);
-    pool.rename(volume, LAST + volume);
+    create(group, SnapshotName.of(volume, name), NEXT + volume, present.ownerTags());
+    group.rename(volume, LAST + volume);
     boolean back = false;
     try {
-      pool.rename(NEXT + volume, volume);
+      group.rename(NEXT + volume, volume);
       back = true;
     } finally {
       if (!back) {
-        pool.rename(LAST + volume, volume);
+        group.rename(LAST + volume, volume);
       }
     }
-    pool.removeAlone(LAST + volume);
+    group.remove(LAST + volume);
   }
 }

@@ -108,7 +108,9 @@ final class ZfsPool implements Pool {
 
   @Override
   public void remove(String name) throws IOException {
-    zvols.change("destroy", "-r", dataset + "/" + name);
+    if (volume(name).isPresent()) {
+      zvols.change("destroy", "-r", dataset + "/" + name);
+    }
   }
 
   @Override

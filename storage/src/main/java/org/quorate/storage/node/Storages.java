@@ -24,6 +24,7 @@ import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.BlockStorage;
+import org.quorate.storage.block.GroupUsers;
 import org.quorate.storage.block.Programs;
 import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryFiles;
@@ -388,8 +389,13 @@ public final class Storages {
             .toList());
   }
 
-  /** Removes what a daemon that died had begun to take in. */
+  /** Removes partial uploads of a daemon that died, and resumes its unfinished LVM work. */
   public void sweep() throws IOException {
+    for (StorageDefinition definition : config().storages()) {
+      if (definition.refusal(node).isEmpty() && definition.type().equals("lvm")) {
+        StorageRecovery.start(definition.id(), () -> storage(definition.id()));
+      }
+    }
     for (StorageDefinition definition : config().storages()) {
       if (definition.refusal(node).isEmpty() && definition.isDirectory()) {
         new DirectoryFiles(definition).sweep();
@@ -462,13 +468,15 @@ public final class Storages {
     }
     if (definition.type().equals("rbd")) {
       CephClient client = CephClient.of(definition, etcPve, CephClient.DIRECTORY);
-      return BlockStorage.of(definition, client, Programs.REAL, exclusion(definition));
+      return BlockStorage.of(
+          definition, client, Programs.REAL, ClusterLock.of(locks, users(definition)));
     }
     if (definition.offersLuns()) {
       return IscsiStorage.of(definition, Programs.REAL);
     }
     requireBase(definition);
-    return BlockStorage.of(definition, Programs.REAL, exclusion(definition));
+    GroupUsers users = users(definition);
+    return BlockStorage.of(users, Programs.REAL, ClusterLock.of(locks, users));
   }
 
   /** A volume group on an iSCSI server's disks is there when the node is logged in. */
@@ -484,10 +492,8 @@ public final class Storages {
     }
   }
 
-  private BlockStorage.Exclusion exclusion(StorageDefinition definition) {
-    return definition.shared()
-        ? new ClusterLock(locks.resolve("storage-" + definition.id()))
-        : new ClusterLock.Alone();
+  private GroupUsers users(StorageDefinition definition) throws IOException {
+    return GroupUsers.of(definition, config().storages(), node);
   }
 
   /**

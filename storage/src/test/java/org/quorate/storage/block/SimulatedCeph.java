@@ -30,6 +30,11 @@ public final class SimulatedCeph implements TestedDevices {
   }
 
   @Override
+  public String readAt(String address) throws IOException {
+    return read(address.replaceFirst("^rbd:vms/([^:]+):.*", "$1"));
+  }
+
+  @Override
   public String run(List<String> argv) throws IOException {
     List<String> action = new ArrayList<>();
     Map<String, String> options = new LinkedHashMap<>();
@@ -177,7 +182,9 @@ public final class SimulatedCeph implements TestedDevices {
         (name, snapshot) -> {
           if (name.startsWith(image + "@")) {
             String own = name.substring(image.length() + 1);
-            rows.add("{\"name\":\"" + own + "\",\"protected\":\"" + snapshot.kept + "\"}");
+            rows.add(
+                "{\"name\":\"%s\",\"size\":%d,\"protected\":\"%s\"}"
+                    .formatted(own, snapshot.bytes, snapshot.kept));
           }
         });
     return "[" + String.join(",", rows) + "]";

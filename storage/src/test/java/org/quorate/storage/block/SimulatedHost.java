@@ -1,11 +1,17 @@
 package org.quorate.storage.block;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A host with the volume group {@code node1}, its thin pool {@code data} and the ZFS dataset {@code
@@ -16,13 +22,40 @@ public final class SimulatedHost implements TestedDevices {
   private static final String GROUP = "node1/";
   private static final String DATASET = "rpool/data/";
   private static final Set<String> FLAGS =
-      Set.of("--yes", "--noheadings", "--nosuffix", "-H", "-p", "-s", "-r", "--snapshot");
+      Set.of(
+          "--ignoreactivationskip",
+          "--refresh",
+          "-c",
+          "--yes",
+          "--noheadings",
+          "--nosuffix",
+          "-H",
+          "-p",
+          "-s",
+          "-r",
+          "--snapshot");
 
   /** Logical volumes, ZFS volumes and their snapshots by full name; changed by every command. */
   private final Map<String, Device> devices = new LinkedHashMap<>();
 
   /** Every command; it grows. */
   private final List<String> called = new ArrayList<>();
+
+  /** What LVM keeps besides, by full name; changed by LVM's commands. */
+  private final Map<String, Metadata> metadata = new HashMap<>();
+
+  /** How many logical volumes were ever created. */
+  private int serial;
+
+  /** Whether the thin pool zeroes chunks; changed by {@code lvchange --zero}. */
+  private boolean zeroing = true;
+
+  private static final class Metadata {
+    private final Set<String> tags = new TreeSet<>();
+    private String uuid = "";
+    private boolean autoactivation = true;
+    private boolean active = true;
+  }
 
   /**
    * @param pool the thin pool that it is in; empty for others
@@ -40,6 +73,11 @@ public final class SimulatedHost implements TestedDevices {
   /** Every command so far. */
   public List<String> called() {
     return List.copyOf(called);
+  }
+
+  @Override
+  public String readAt(String address) throws IOException {
+    return read(address.replaceFirst("^/dev/(zvol/)?", ""));
   }
 
   @Override
@@ -61,6 +99,10 @@ public final class SimulatedHost implements TestedDevices {
   @Override
   public String run(List<String> argv) throws IOException {
     called.add(String.join(" ", argv));
+    if (argv.getFirst().equals("blkdiscard")) {
+      write(argv.getLast().substring("/dev/".length()), "pattern 0");
+      return "";
+    }
     Map<String, String> options = new LinkedHashMap<>();
     List<String> names = new ArrayList<>();
     for (int i = 1; i < argv.size(); i++) {
@@ -73,38 +115,100 @@ public final class SimulatedHost implements TestedDevices {
       }
     }
     return switch (argv.getFirst()) {
-      case "lvs" -> volumes();
+      case "lvs" -> volumes(String.valueOf(options.get("--options")), names.getFirst());
+      case "lvextend" -> resized(names.getFirst(), String.valueOf(options.get("--size")));
+      case "dmsetup" -> mappings();
       case "lvcreate" -> create(options, names.getFirst());
       case "lvrename" -> renamed(GROUP + names.get(1), GROUP + names.get(2));
       case "lvremove" -> removed(names.getFirst());
-      case "lvchange", "udevadm" -> "";
+      case "lvchange" -> changed(options, names);
+      case "udevadm", "sync" -> "";
       case "zfs" -> zfs(names.removeFirst(), options, names);
       default -> throw new IOException(argv.getFirst() + " failed: command not found");
     };
   }
 
-  private String volumes() {
-    StringBuilder rows = new StringBuilder("  data:1073741824::\n");
-    devices.forEach(
-        (name, device) -> {
-          if (name.startsWith(GROUP)) {
-            String origin = devices.containsKey(device.origin) ? device.origin : GROUP;
-            rows.append("  ").append(name.substring(GROUP.length())).append(':');
-            rows.append(device.bytes).append(':').append(device.pool).append(':');
-            rows.append(origin.substring(GROUP.length())).append('\n');
+  private String volumes(String fields, String what) {
+    if (fields.equals("zero")) {
+      return zeroing ? "  zero\n" : "  \n";
+    }
+    StringBuilder rows = new StringBuilder();
+    metadata.forEach(
+        (name, more) -> {
+          if (what.contains("/") && !what.equals(name)) {
+            return;
           }
+          Device device = Objects.requireNonNull(devices.get(name));
+          String origin = devices.containsKey(device.origin) ? device.origin : GROUP;
+          Map<String, String> row = new HashMap<>();
+          row.put("lv_name", name.substring(GROUP.length()));
+          row.put("lv_size", Long.toString(device.bytes));
+          row.put("pool_lv", device.pool);
+          row.put("origin", origin.substring(GROUP.length()));
+          row.put("lv_uuid", more.uuid);
+          row.put("vg_uuid", "group");
+          row.put("autoactivation", more.autoactivation ? "enabled" : "");
+          row.put("lv_active", more.active ? "active" : "");
+          row.put("lv_tags", String.join(",", more.tags));
+          rows.append(
+              Stream.of(fields.split(",", -1)).map(row::get).collect(joining(":", "  ", "\n")));
         });
     return rows.toString();
+  }
+
+  private String mappings() {
+    return metadata.entrySet().stream()
+        .filter(one -> one.getValue().active)
+        .map(
+            one ->
+                one.getKey().replace("-", "--").replace('/', '-')
+                    + ":0:LVM-group"
+                    + one.getValue().uuid)
+        .collect(joining("\n"));
   }
 
   private String create(Map<String, String> options, String place) throws IOException {
     String name = GROUP + options.get("--name");
     if (options.containsKey("--snapshot")) {
-      return cloned(place, name, place);
+      cloned(place, name, place);
+    } else {
+      boolean thin = options.containsKey("--thinpool");
+      String bytes = options.get(thin ? "--virtualsize" : "--size").replace("b", "");
+      made(name, new Device(Long.parseLong(bytes), "", "", thin ? "data" : ""));
     }
-    boolean thin = options.containsKey("--thinpool");
-    String bytes = options.get(thin ? "--virtualsize" : "--size").replace("b", "");
-    return made(name, new Device(Long.parseLong(bytes), "", "", thin ? "data" : ""));
+    Metadata fresh = new Metadata();
+    fresh.uuid = "uuid" + ++serial;
+    metadata.put(name, fresh);
+    return changed(options, List.of(name));
+  }
+
+  private String changed(Map<String, String> options, List<String> names) throws IOException {
+    if (options.containsKey("--zero")) {
+      zeroing = "y".equals(options.get("--zero"));
+      return "";
+    }
+    for (String name : names) {
+      device(name);
+      Metadata more = Objects.requireNonNull(metadata.get(name));
+      options.forEach(
+          (option, value) -> {
+            switch (option) {
+              case "--addtag" -> more.tags.add(value);
+              case "--deltag" -> more.tags.remove(value);
+              case "--setautoactivation" -> more.autoactivation = value.equals("y");
+              case "--activate" -> more.active = value.equals("y");
+              default -> {}
+            }
+          });
+    }
+    return "";
+  }
+
+  private String resized(String name, String bytes) throws IOException {
+    Device old = device(name);
+    long size = Long.parseLong(bytes.replace("b", ""));
+    devices.put(name, new Device(size, old.origin, old.content, old.pool));
+    return "";
   }
 
   private Device device(String name) throws IOException {
@@ -133,6 +237,9 @@ public final class SimulatedHost implements TestedDevices {
     if (devices.containsKey(to)) {
       throw new IOException("'" + to + "' already exists");
     }
+    if (metadata.containsKey(from)) {
+      metadata.put(to, metadata.remove(from));
+    }
     Map<String, Device> before = new LinkedHashMap<>(devices);
     devices.clear();
     before.forEach(
@@ -149,6 +256,7 @@ public final class SimulatedHost implements TestedDevices {
   private String removed(String name) throws IOException {
     device(name);
     devices.remove(name);
+    metadata.remove(name);
     return "";
   }
 
@@ -157,6 +265,10 @@ public final class SimulatedHost implements TestedDevices {
     String name = names.getFirst();
     return switch (verb) {
       case "list" -> "snapshot".equals(options.get("-t")) ? snapshots(name) : datasets();
+      case "get" -> device(names.getLast()).bytes + "\n";
+      case "set" ->
+          name.startsWith("volsize=") ? resized(names.getLast(), name.replace("volsize=", "")) : "";
+      case "inherit" -> "";
       case "create" ->
           made(name, new Device(Long.parseLong(String.valueOf(options.get("-V"))), "", "", ""));
       case "snapshot" -> cloned(name.replaceFirst("@.*", ""), name, "");

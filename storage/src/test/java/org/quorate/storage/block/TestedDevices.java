@@ -11,6 +11,9 @@ public interface TestedDevices extends Programs {
   /** Writes to the beginning of a disk. */
   void write(String name, String content) throws IOException;
 
+  /** As {@link #read}, of what a storage gave as an address. */
+  String readAt(String address) throws IOException;
+
   /** What stands there. */
   String read(String name) throws IOException;
 }
