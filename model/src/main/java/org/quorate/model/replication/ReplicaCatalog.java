@@ -23,7 +23,7 @@ import org.quorate.model.VmId;
  * @param guest random, and gone with the guest
  * @param generation as {@link LocalDisks#generation()} when the disks got their identities
  * @param sequence the last one given to a recovery point
- * @param resumedSeconds the recovery point from which the guest last started; 0 if it never did
+ * @param owner the node that last wrote it, which had the guest's disks then
  * @param disks the identity of each volume that was ever sent and is still the same disk
  * @param points for each node at most one complete point, and one that may have arrived since
  */
@@ -31,9 +31,12 @@ public record ReplicaCatalog(
     String guest,
     String generation,
     long sequence,
-    long resumedSeconds,
+    Optional<NodeName> owner,
     SortedMap<String, String> disks,
     List<RecoveryPoint> points) {
+  /** Stands in for the id of an adopted point. */
+  private static final String ADOPTED = "0".repeat(16);
+
   public ReplicaCatalog {
     disks = Collections.unmodifiableSortedMap(new TreeMap<>(disks));
     points =
@@ -50,7 +53,8 @@ public record ReplicaCatalog(
 
   /** Of a guest that has no replicas yet. */
   public static ReplicaCatalog empty(String guest, LocalDisks config) {
-    return new ReplicaCatalog(guest, config.generation(), 0, 0, new TreeMap<>(), List.of());
+    return new ReplicaCatalog(
+        guest, config.generation(), 0, Optional.empty(), new TreeMap<>(), List.of());
   }
 
   /** Changes when the guest is destroyed, restored or rolled back. */
@@ -66,14 +70,14 @@ public record ReplicaCatalog(
     SortedMap<String, String> same = new TreeMap<>(disks);
     boolean continuous = generation.equals(config.generation()) && !config.rewriting();
     same.keySet().removeIf(volume -> !continuous || config.disk(volume).isEmpty());
-    return new ReplicaCatalog(guest, config.generation(), sequence, resumedSeconds, same, points);
+    return new ReplicaCatalog(guest, config.generation(), sequence, owner, same, points);
   }
 
   /** Gives an identity to each of these volumes that has none. */
   public ReplicaCatalog identifying(Collection<String> volumes, Supplier<String> random) {
     SortedMap<String, String> all = new TreeMap<>(disks);
     volumes.forEach(volume -> all.computeIfAbsent(volume, unknown -> random.get()));
-    return new ReplicaCatalog(guest, generation, sequence, resumedSeconds, all, points);
+    return new ReplicaCatalog(guest, generation, sequence, owner, all, points);
   }
 
   public Optional<RecoveryPoint> point(NodeName node, String id) {
@@ -97,18 +101,10 @@ public record ReplicaCatalog(
    */
   public ReplicaCatalog sending(
       NodeName node, int job, String id, long seconds, Map<String, Long> bytes) {
-    SortedMap<String, RecoveryPoint.Disk> sent = new TreeMap<>();
-    disks.forEach(
-        (volume, identity) -> {
-          Long size = bytes.get(volume);
-          if (size != null) {
-            sent.put(volume, new RecoveryPoint.Disk(identity, size));
-          }
-        });
     List<RecoveryPoint> all = new ArrayList<>(points);
     all.removeIf(point -> point.node().equals(node) && !point.complete());
-    all.add(new RecoveryPoint(node, job, id, seconds, sequence + 1, false, false, sent));
-    return new ReplicaCatalog(guest, generation, sequence + 1, resumedSeconds, disks, all);
+    all.add(new RecoveryPoint(node, job, id, seconds, sequence + 1, false, false, copies(bytes)));
+    return new ReplicaCatalog(guest, generation, sequence + 1, owner, disks, all);
   }
 
   /**
@@ -127,16 +123,23 @@ public record ReplicaCatalog(
   }
 
   /**
-   * Lists a replica made before there were catalogs, trusting its volumes' names as its maker did.
-   * It is older than every point sent since.
+   * Lists a replica made before there were catalogs. Only its time is known, so it is taken to hold
+   * the disks that the guest needs now, and is never the basis of an incremental sync.
+   *
+   * @param bytes the size of each volume; all of them have an identity
    */
-  public ReplicaCatalog adopting(
-      NodeName node, int job, String id, long seconds, Map<String, Long> bytes) {
-    RecoveryPoint sent = sending(node, job, id, seconds, bytes).point(node, id).orElseThrow();
-    boolean diverged = resumedSeconds > 0 && seconds > resumedSeconds;
-    List<RecoveryPoint> all = new ArrayList<>(points);
-    all.add(new RecoveryPoint(node, job, id, seconds, 0, true, diverged, sent.disks()));
+  public ReplicaCatalog adopting(NodeName node, int job, long seconds, Map<String, Long> bytes) {
+    List<RecoveryPoint> all = new ArrayList<>(without(node).points);
+    all.add(new RecoveryPoint(node, job, ADOPTED, seconds, 0, true, false, copies(bytes)));
     return with(all);
+  }
+
+  /** The id under which a node's recovery point is listed: its own, unless it was adopted. */
+  public String listedId(NodeName node, String id, long seconds) {
+    return point(node, ADOPTED).filter(point -> point.seconds() == seconds).isPresent()
+            && point(node, id).isEmpty()
+        ? ADOPTED
+        : id;
   }
 
   /** After a migration to a replica, the disks that stay on the source are that same point. */
@@ -149,16 +152,24 @@ public record ReplicaCatalog(
   /**
    * The guest starts from a node's replica, which stops being one. Newer points elsewhere now hold
    * writes that the guest does not have.
+   *
+   * @param fromSequence 0 if unknown; the times are compared then
    */
   public ReplicaCatalog resumedFrom(NodeName node, long fromSequence, long fromSeconds) {
     List<RecoveryPoint> all = new ArrayList<>();
     for (RecoveryPoint point : without(node).points) {
       boolean newer =
-          point.sequence() > fromSequence
-              || point.sequence() == 0 && fromSequence == 0 && point.seconds() > fromSeconds;
+          point.sequence() > 0 && fromSequence > 0
+              ? point.sequence() > fromSequence
+              : point.seconds() > fromSeconds;
       all.add(newer ? point.asDiverged() : point);
     }
-    return new ReplicaCatalog(guest, generation, sequence, fromSeconds, disks, all);
+    return with(all);
+  }
+
+  /** The guest's disks are on that node now. */
+  public ReplicaCatalog ownedBy(NodeName node) {
+    return new ReplicaCatalog(guest, generation, sequence, Optional.of(node), disks, points);
   }
 
   /** The node has no replica. */
@@ -166,7 +177,19 @@ public record ReplicaCatalog(
     return with(points.stream().filter(Predicate.not(p -> p.node().equals(node))).toList());
   }
 
+  private SortedMap<String, RecoveryPoint.Disk> copies(Map<String, Long> bytes) {
+    SortedMap<String, RecoveryPoint.Disk> sent = new TreeMap<>();
+    disks.forEach(
+        (volume, identity) -> {
+          Long size = bytes.get(volume);
+          if (size != null) {
+            sent.put(volume, new RecoveryPoint.Disk(identity, size));
+          }
+        });
+    return sent;
+  }
+
   private ReplicaCatalog with(List<RecoveryPoint> all) {
-    return new ReplicaCatalog(guest, generation, sequence, resumedSeconds, disks, all);
+    return new ReplicaCatalog(guest, generation, sequence, owner, disks, all);
   }
 }

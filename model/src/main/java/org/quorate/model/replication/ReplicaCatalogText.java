@@ -13,7 +13,7 @@ import org.quorate.model.NodeName;
  * The file {@code /etc/pve/replicas/VMID}.
  *
  * <pre>
- * guest IDENTITY GENERATION SEQUENCE RESUMED
+ * guest IDENTITY GENERATION SEQUENCE OWNER
  * disk VOLUME IDENTITY
  * point NODE JOB ID SECONDS SEQUENCE complete|sending current|diverged VOLUME=IDENTITY=BYTES ...
  * </pre>
@@ -21,7 +21,7 @@ import org.quorate.model.NodeName;
 public final class ReplicaCatalogText {
   private static final String ID = "([0-9a-f]{16})";
   private static final String NUMBER = "([0-9]{1,18})";
-  private static final Pattern GUEST = words("guest", ID, ID, NUMBER, NUMBER);
+  private static final Pattern GUEST = words("guest", ID, ID, NUMBER, "(\\S+)");
   private static final Pattern DISK = words("disk", "(\\S+)", ID);
   private static final Pattern POINT =
       words(
@@ -51,7 +51,7 @@ public final class ReplicaCatalogText {
     String guest = UNKNOWN;
     String generation = UNKNOWN;
     long sequence = 0;
-    long resumed = 0;
+    Optional<NodeName> owner = Optional.empty();
     for (String line : text.lines().map(String::strip).toList()) {
       Matcher head = GUEST.matcher(line);
       Matcher disk = DISK.matcher(line);
@@ -59,7 +59,7 @@ public final class ReplicaCatalogText {
         guest = head.group(1);
         generation = head.group(2);
         sequence = Long.parseLong(head.group(3));
-        resumed = Long.parseLong(head.group(4));
+        owner = NodeName.of(head.group(4));
       } else if (disk.matches()) {
         disks.put(disk.group(1), disk.group(2));
       } else {
@@ -69,7 +69,7 @@ public final class ReplicaCatalogText {
     for (RecoveryPoint point : points) {
       sequence = Math.max(sequence, point.sequence());
     }
-    return new ReplicaCatalog(guest, generation, sequence, resumed, disks, points);
+    return new ReplicaCatalog(guest, generation, sequence, owner, disks, points);
   }
 
   private static Optional<RecoveryPoint> point(String line) {
@@ -108,7 +108,7 @@ public final class ReplicaCatalogText {
             catalog.guest(),
             catalog.generation(),
             catalog.sequence(),
-            catalog.resumedSeconds()));
+            catalog.owner().map(NodeName::value).orElse("-")));
     catalog.disks().forEach((volume, identity) -> line(text, List.of("disk", volume, identity)));
     for (RecoveryPoint point : catalog.points()) {
       List<Object> words =
