@@ -99,7 +99,11 @@ public final class CloudInit {
             "VM " + vmid + " has no cloud-init drive: add one with --ide2 STORAGE:cloudinit");
       }
       if (at.process(vmid).isEmpty()) {
-        write(vmid, config);
+        try {
+          write(vmid, config);
+        } finally {
+          new ActiveVolumes(at).release(vmid);
+        }
         return;
       }
       try (QmpClient qmp = at.qmp(vmid)) {
@@ -124,6 +128,9 @@ public final class CloudInit {
       if (drive.isSeed()) {
         VolumeId volume = drive.volume().orElseThrow();
         Files.createDirectories(at.settings().run());
+        if (!at.storages().definition(volume.storage()).isDirectory()) { // a file is written anew
+          at.storages().activate(volume);
+        }
         SeedDrive.write(
             seed(vmid, config),
             at.settings().run(),

@@ -20,6 +20,7 @@ import org.quorate.storage.ForeignImage;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
+import org.quorate.storage.iscsi.IscsiUrl;
 import org.quorate.storage.process.Program;
 import org.quorate.storage.usage.VolumeUsage;
 import tools.jackson.databind.json.JsonMapper;
@@ -77,6 +78,7 @@ public final class DiskImport {
         if (!done) {
           fresh.undo();
         }
+        new ActiveVolumes(at).release(vmid);
       }
     }
   }
@@ -107,15 +109,17 @@ public final class DiskImport {
     boolean done = false;
     try {
       at.storages().activate(from);
-      List<String> image = List.of("-f", source.format().word(), at.storages().address(from));
+      List<String> image =
+          List.of("-f", source.format().word(), IscsiUrl.forQemuImg(at.storages().address(from)));
       new DiskCopy(at).fill(from.toString(), image, made, progress);
       progress.line("copied '" + from + "' to '" + made.id() + "', " + made.size());
       done = true;
       return made;
     } finally {
       if (!done) {
-        at.storages().free(made.id());
+        at.storages().freeReplaced(made.id(), owner);
       }
+      new ActiveVolumes(at).release(owner, List.of(made.id(), from));
     }
   }
 

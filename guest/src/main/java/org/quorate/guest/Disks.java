@@ -113,6 +113,7 @@ public final class Disks {
         if (!done) {
           allocated.undo();
         }
+        new ActiveVolumes(at).release(vmid);
       }
       allocated.keepAndFree(progress);
     }

@@ -120,6 +120,7 @@ final class GuestEdit {
         progress.line(drive.key() + ": allocated '" + volume.id() + "', " + volume.size());
         if (drive.bus() == Drive.Bus.EFIDISK) {
           furnishFirmware(drive, volume.id());
+          new ActiveVolumes(at).release(vmid, List.of(volume.id()));
         }
         furnished.put(drive.key(), drive.allocated(volume.id(), volume.size()).toString());
       } else if (drive.volume().isPresent() && drive.properties().get("size").isEmpty()) {
@@ -145,6 +146,7 @@ final class GuestEdit {
       throws IOException, InterruptedException {
     UefiFirmware firmware = UefiFirmware.of(drive);
     HostParts.require(List.of(firmware.need()));
+    at.storages().activate(volume);
     Program.Result result =
         Program.run(
             List.of(

@@ -87,19 +87,40 @@ final class GuestStart {
     VmConfig config = at.config(vmid);
     Optional<VolumeId> asleep = Hibernation.of(config);
     Workplace.requireUnlocked(vmid, config, ignoreLock || asleep.isPresent());
-    if (config.isTemplate()) {
-      throw new Refused("VM " + vmid + " is a template: clone it and start the clone");
-    }
+    requireNoTemplate(vmid, config);
     endWaiting(vmid);
     if (at.process(vmid).isPresent()) {
       throw new Refused("VM " + vmid + " already running");
     }
+    try {
+      return startStopped(vmid, config, recovered, once, permitted, progress);
+    } finally { // after a failure all volumes, else those that only the start needed
+      new ActiveVolumes(at).release(vmid);
+    }
+  }
+
+  private static void requireNoTemplate(VmId vmid, VmConfig config) {
+    if (config.isTemplate()) {
+      throw new Refused("VM " + vmid + " is a template: clone it and start the clone");
+    }
+  }
+
+  private QemuProcess startStopped(
+      VmId vmid,
+      VmConfig config,
+      boolean recovered,
+      OnceOnly once,
+      Check permitted,
+      Progress progress)
+      throws IOException, InterruptedException {
+    Optional<VolumeId> asleep = Hibernation.of(config);
     config.problems().forEach(problem -> progress.warn(vmid + ".conf " + problem));
     List<VolumeId> freed = new ArrayList<>();
     VmConfig current =
         asleep.isPresent()
             ? config
             : Hibernation.forgotten(edit.pendingApplied(vmid, config, freed), freed);
+    requireNoTemplate(vmid, current);
     if (asleep.isPresent() && !once.equals(OnceOnly.NOTHING)) {
       throw new Refused(
           "VM "
@@ -157,6 +178,7 @@ final class GuestStart {
     boolean awake = false;
     try (NewDisks gone = NewDisks.of(at, vmid)) {
       progress.line("loading the VM's memory from '" + volume + "'");
+      at.storages().activate(volume); // a first attempt to start may have deactivated it
       hibernation.wake(vmid, state, at.storages().path(volume));
       VmConfig config = Hibernation.awake(at.config(vmid));
       gone.replace(List.of(volume));
@@ -224,10 +246,19 @@ final class GuestStart {
    */
   QemuProcess await(VmId vmid, VmConfig config, Hardware hardware, Check mark)
       throws IOException, InterruptedException {
-    Launch launch = launches.of(vmid, config.values(), Optional.of(hardware), true);
-    Launches.requireBridges(launch.taps(), at.taps());
-    HostParts.require(launch.needs());
-    return run(vmid, launch, limit(config), mark, Progress.SILENT);
+    boolean waiting = false;
+    try {
+      Launch launch = launches.of(vmid, config.values(), Optional.of(hardware), true);
+      Launches.requireBridges(launch.taps(), at.taps());
+      HostParts.require(launch.needs());
+      QemuProcess process = run(vmid, launch, limit(config), mark, Progress.SILENT);
+      waiting = true;
+      return process;
+    } finally {
+      if (!waiting) {
+        new ActiveVolumes(at).release(vmid, GuestDisks.references(config));
+      }
+    }
   }
 
   /**
@@ -254,7 +285,7 @@ final class GuestStart {
   private QemuProcess run(VmId vmid, Launch launch, Duration limit, Check before, Progress progress)
       throws IOException, InterruptedException {
     Files.createDirectories(at.settings().run());
-    at.tidy(vmid);
+    at.removeRuntimeState(vmid);
     boolean running = false;
     try {
       at.taps().make(vmid, launch.taps());

@@ -131,6 +131,7 @@ final class HotPlug {
   }
 
   private Image image(VolumeId volume) throws IOException {
+    at.storages().activate(volume);
     return new Image(at.storages().address(volume), DirectoryLayout.format(volume));
   }
 }

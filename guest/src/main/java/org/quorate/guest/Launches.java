@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.network.Taps;
@@ -30,6 +31,10 @@ import org.quorate.storage.DiskFormat;
 /** How guests are started on this node: their options, disks and devices as they are here. */
 final class Launches {
   private static final Pattern FREE = Pattern.compile("(?m)^MemAvailable:\\s*([0-9]{1,15}) kB");
+
+  /** A base as a file, a btrfs subvolume or a device, also as device-mapper spells it. */
+  private static final Pattern BASE =
+      Pattern.compile(".*/(base-[0-9]{3,9}-[^/]+(/disk\\.raw)?|[^/]+-base--[0-9]{3,9}--[^/]+)");
 
   private static final String USUAL =
       "memory: 512\nnet0: virtio=02:00:00:00:00:01\nscsi0: local:100/vm-100-disk-0.raw,size=1G\n";
@@ -54,7 +59,31 @@ final class Launches {
       throws IOException, InterruptedException {
     SortedMap<String, String> values = new ClusterNames(at, pci).resolved(vmid, named);
     Map<String, Image> images = new GuestImages(at.storages(), locked).of(values);
+    for (Drive drive : Drive.in(values)) {
+      Image image = images.get(drive.key());
+      if (image != null && image.isLocal()) {
+        requireNoBase(drive, Path.of(image.address()));
+      }
+    }
     return QemuCommand.build(vmid, values, images, host(), at.files(), arriving);
+  }
+
+  /** A device path or a symbolic link can lead to a base although the drive's name shows none. */
+  private static void requireNoBase(Drive drive, Path path) throws IOException {
+    if (drive.cdrom() || drive.properties().flag("ro", false)) {
+      return;
+    }
+    Path link =
+        Files.isSymbolicLink(path) ? path.resolveSibling(Files.readSymbolicLink(path)) : path;
+    for (Path name : List.of(path, link, path.toRealPath())) {
+      if (BASE.matcher(name.toString()).matches()) {
+        throw new Refused(
+            drive.key()
+                + ": '"
+                + name
+                + "' is a template's disk, which must not change: clone the template, or add ro=1");
+      }
+    }
   }
 
   /**

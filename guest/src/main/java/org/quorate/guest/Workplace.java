@@ -215,8 +215,17 @@ record Workplace(
     return Optional.empty();
   }
 
-  /** Removes what a guest that ended left behind. Call with the lock held. */
+  /** Cleans up after a guest that ended and deactivates its volumes. Call with the lock held. */
   void tidy(VmId vmid) throws IOException, InterruptedException {
+    try {
+      removeRuntimeState(vmid);
+    } finally {
+      new ActiveVolumes(this).release(vmid);
+    }
+  }
+
+  /** As {@link #tidy}, but the volumes stay active: for a start that has activated them. */
+  void removeRuntimeState(VmId vmid) throws IOException, InterruptedException {
     taps.remove(vmid);
     HostParts.end(files, vmid);
     for (String file : files.all(vmid)) {

@@ -276,6 +276,11 @@ public final class Storages {
     return storage(disk.storage()).changes(disk);
   }
 
+  /** As {@link Storage#deleteForeignReplicationSnapshots}. */
+  public void deleteForeignReplicationSnapshots(VolumeId disk) throws IOException {
+    storage(disk.storage()).deleteForeignReplicationSnapshots(disk);
+  }
+
   /** Whether disks there can be linked clones. */
   public boolean links(StorageId storage) throws IOException {
     return storage(storage).links();
