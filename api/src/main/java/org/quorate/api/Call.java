@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 
 /**
  * One call of a method whose permission and parameters have been checked. Asking for a parameter
@@ -107,7 +108,7 @@ public final class Call {
   }
 
   public boolean flag(String name, boolean fallback) {
-    return optional(name).map("1"::equals).orElse(fallback);
+    return optional(name).map(Flag::isOn).orElse(fallback);
   }
 
   /** The values of a {@link Type#LIST}; empty when it was not given. */

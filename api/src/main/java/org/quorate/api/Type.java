@@ -1,15 +1,14 @@
 package org.quorate.api;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.Flag;
 
 /** What a parameter's text must be. Refusals carry Proxmox VE's words, which clients show. */
 public sealed interface Type {
@@ -136,9 +135,6 @@ public sealed interface Type {
 
   /** 1 or 0; also on, off, yes, no, true, false. */
   record Bool() implements Type {
-    private static final Set<String> YES = Set.of("1", "on", "yes", "true");
-    private static final Set<String> NO = Set.of("0", "off", "no", "false");
-
     @Override
     public String schema() {
       return "boolean";
@@ -146,13 +142,12 @@ public sealed interface Type {
 
     @Override
     public Optional<String> refusal(String value) {
-      String lower = value.toLowerCase(Locale.ROOT);
-      return YES.contains(lower) || NO.contains(lower) ? Optional.empty() : notA("boolean", value);
+      return Flag.parse(value).isPresent() ? Optional.empty() : notA("boolean", value);
     }
 
     @Override
     public String normal(String value) {
-      return YES.contains(value.toLowerCase(Locale.ROOT)) ? "1" : "0";
+      return Flag.text(Flag.isOn(value));
     }
   }
 
@@ -222,9 +217,7 @@ public sealed interface Type {
 
     @Override
     public Optional<String> refusal(String value) {
-      return value.isBlank() || Bool.NO.contains(value.toLowerCase(Locale.ROOT))
-          ? Optional.empty()
-          : Optional.of(reason);
+      return value.isBlank() || Flag.isOff(value) ? Optional.empty() : Optional.of(reason);
     }
 
     @Override

@@ -11,8 +11,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.quorate.guest.config.Pending;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.config.VmOption;
 import org.quorate.guest.hotplug.HotChange;
 import org.quorate.guest.hotplug.HotChanges;
 import org.quorate.model.VmId;
@@ -93,14 +95,23 @@ final class GuestChange {
     }
     fresh.keepAndFree(progress);
     VmConfig now = carriedOut(vmid, steps, progress);
+    if (Stream.concat(values.keySet().stream(), wanted.delete().stream())
+        .anyMatch(GuestChange::isDrive)) {
+      new ActiveVolumes(at).release(vmid);
+    }
     tellWaiting(now, wanted, progress);
     Remarks.tell(new TreeMap<>(now.pending().over(now.values())), values.keySet(), progress);
   }
 
+  private static boolean isDrive(String key) {
+    return VmOption.of(key)
+        .filter(option -> option.kind() instanceof VmOption.Kind.Disk)
+        .isPresent();
+  }
+
   /** Whether a template becomes a guest that can be started. */
   private static boolean isOrdinary(ConfigChange wanted, Map<String, String> values) {
-    return wanted.delete().contains("template")
-        || !Flag.parse(values.getOrDefault("template", "")).orElse(true);
+    return wanted.delete().contains("template") || Flag.isOff(values.getOrDefault("template", ""));
   }
 
   /**

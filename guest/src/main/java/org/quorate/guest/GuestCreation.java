@@ -15,6 +15,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 
 /** Makes guests: takes the id, allocates the disks, then writes the configuration. */
 final class GuestCreation {
@@ -73,7 +74,7 @@ final class GuestCreation {
   /** What a new guest gets when the administrator said nothing about it. */
   private void defaults(SortedMap<String, String> values) throws IOException, InterruptedException {
     values.putIfAbsent("smbios1", Smbios.of(UUID.randomUUID()).toString());
-    if (values.getOrDefault("vmgenid", "1").equals("1")) {
+    if (Flag.isOn(values.getOrDefault("vmgenid", "1"))) {
       values.put("vmgenid", UUID.randomUUID().toString());
     }
     values.put(

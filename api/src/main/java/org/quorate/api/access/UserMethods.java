@@ -21,6 +21,7 @@ import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.model.UserId;
+import org.quorate.model.config.Flag;
 
 /** {@code /access/users}: who there is. */
 public final class UserMethods implements MethodSet {
@@ -102,7 +103,7 @@ public final class UserMethods implements MethodSet {
           user.id().equals(call.user().owner())
               || Custody.may(call, file, user.id(), "User.Modify", "Sys.Audit");
       if (seen
-          && call.optional("enabled").map("1"::equals).orElse(user.enabled()) == user.enabled()) {
+          && call.optional("enabled").map(Flag::isOn).orElse(user.enabled()) == user.enabled()) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("userid", user.id().toString());
         row.putAll(row(user));

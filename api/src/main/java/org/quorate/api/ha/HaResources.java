@@ -28,6 +28,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
@@ -36,6 +37,8 @@ public final class HaResources {
   /** Properties that are numbers or flags; written and answered as numbers. */
   private static final Set<String> NUMBERS =
       Set.of("max_restart", "max_relocate", "failback", "auto-rebalance", "max-replica-age");
+
+  private static final Set<String> FLAGS = Set.of("failback", "auto-rebalance");
 
   private static final String STATE = "state";
   private static final String GROUP = HaGroups.TYPE;
@@ -119,6 +122,9 @@ public final class HaResources {
   }
 
   private static Object typed(String key, String value) {
+    if (FLAGS.contains(key) && Flag.parse(value).isPresent()) {
+      return Flag.isOn(value) ? 1 : 0;
+    }
     return NUMBERS.contains(key) && value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : value;
   }
 

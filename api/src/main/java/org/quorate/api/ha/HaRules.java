@@ -90,7 +90,11 @@ final class HaRules {
         .properties()
         .forEach(
             (key, value) ->
-                row.put(key, FLAGS.contains(key) && Flag.parse(value).orElse(false) ? 1 : value));
+                row.put(
+                    key,
+                    FLAGS.contains(key) && Flag.parse(value).isPresent()
+                        ? (Object) (Flag.isOn(value) ? 1 : 0)
+                        : value));
     if (row.containsKey("disable")) {
       row.put("disable", 1); // whatever stands there disables
     }

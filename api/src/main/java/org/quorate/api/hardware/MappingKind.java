@@ -13,6 +13,7 @@ import org.quorate.api.ApiException;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /** What nodes can have under a common name, and how each is written. */
@@ -71,7 +72,7 @@ enum MappingKind {
 
   static Object json(String key, String value) {
     boolean flag = key.equals("mdev") || key.equals("live-migration-capable");
-    return flag && value.matches("[01]") ? Integer.valueOf(value) : value;
+    return flag && Flag.parse(value).isPresent() ? (Object) (Flag.isOn(value) ? 1 : 0) : value;
   }
 
   /** Refuses what names no node or no device, or in the wrong way. */

@@ -111,7 +111,7 @@ public final class Resources {
     out.put("node", guest.node().value());
     out.put("name", guest.name());
     out.put("status", state.getOrDefault("status", "stopped"));
-    out.put("template", config.flag("template") ? 1 : 0);
+    out.put("template", config.isTemplate() ? 1 : 0);
     out.put("maxcpu", cores(guest));
     out.put("maxmem", config.memoryBytes());
     out.put("maxdisk", 0);

@@ -11,6 +11,7 @@ import org.quorate.guest.config.OptionCheck;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.config.Flag;
 
 /** A guest's options as parameters of methods, and as JSON in answers. */
 final class GuestOptions {
@@ -95,11 +96,12 @@ final class GuestOptions {
     if (key.equals("cipassword")) {
       return "**********"; // not even its hash is for whoever may look
     }
+    VmOption.Kind kind = VmOption.of(key).map(VmOption::kind).orElse(null);
+    if (kind instanceof VmOption.Kind.Bool && Flag.parse(value).isPresent()) {
+      return Flag.isOn(value) ? 1L : 0L;
+    }
     boolean number =
-        VmOption.of(key).map(VmOption::kind).stream()
-                .anyMatch(
-                    kind ->
-                        kind instanceof VmOption.Kind.Whole || kind instanceof VmOption.Kind.Bool)
+        (kind instanceof VmOption.Kind.Whole || kind instanceof VmOption.Kind.Bool)
             && value.matches("-?[0-9]{1,18}");
     return number ? Long.valueOf(value) : value;
   }

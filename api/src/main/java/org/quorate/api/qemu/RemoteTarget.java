@@ -28,6 +28,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 
 /** Another node's {@link MigrationTargetMethods}, asked by this node as root. */
 final class RemoteTarget implements Target {
@@ -92,7 +93,7 @@ final class RemoteTarget implements Target {
       return new StreamAddress(
           String.valueOf(answer.get("address")),
           Integer.parseInt(String.valueOf(answer.get("port"))),
-          !"0".equals(String.valueOf(answer.get(MigrationTargetMethods.ENCRYPTED))));
+          !Flag.isOff(String.valueOf(answer.get(MigrationTargetMethods.ENCRYPTED))));
     } catch (InvalidInput | NumberFormatException wrong) {
       throw new IOException("node '" + node + "' answered: " + wrong.getMessage(), wrong);
     }
@@ -168,11 +169,8 @@ final class RemoteTarget implements Target {
   @Override
   public boolean drop(Migration migration) throws IOException {
     Object gone = ask(Verb.DELETE, "", migration, Map.of()).get("gone");
-    return switch (String.valueOf(gone)) {
-      case "1" -> true;
-      case "0" -> false;
-      default -> throw new IOException("node '" + node + "' answered something else");
-    };
+    return Flag.parse(String.valueOf(gone))
+        .orElseThrow(() -> new IOException("node '" + node + "' answered something else"));
   }
 
   private Map<?, ?> ask(Verb verb, String path, Migration migration, Map<String, String> more)

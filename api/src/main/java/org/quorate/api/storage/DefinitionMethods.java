@@ -17,6 +17,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StorageConfig;
@@ -26,6 +27,22 @@ import org.quorate.storage.node.Storages;
 
 /** {@code /storage}: what storage.cfg defines. */
 final class DefinitionMethods implements MethodSet {
+  /** The boolean options; clients get them as 1 or 0 however the file spells them. */
+  private static final Set<String> FLAGS =
+      Set.of(
+          "create-base-path",
+          "create-subdirs",
+          "disable",
+          "fuse",
+          "krbd",
+          "mkdir",
+          "nocow",
+          "saferemove",
+          "shared",
+          "snapshot-as-volume-chain",
+          "sparse",
+          "tagged_only");
+
   private static final String ALL = "/storage";
   private static final String ONE = ALL + "/{storage}";
   private static final Permission MAY_CHANGE = Permission.on(ALL, "Datastore.Allocate");
@@ -107,13 +124,18 @@ final class DefinitionMethods implements MethodSet {
     return config.storage(id).orElseThrow(() -> ApiException.failed(config.absence(id)));
   }
 
+  private static Object json(String key, String value) {
+    if (FLAGS.contains(key) && Flag.parse(value).isPresent()) {
+      return Flag.isOn(value) ? 1L : 0L;
+    }
+    return value.matches("[0-9]{1,9}") ? number(value) : value;
+  }
+
   private static Map<String, Object> row(StorageDefinition storage, String digest) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("storage", storage.id().value());
     row.put("type", storage.type());
-    storage
-        .options()
-        .forEach((key, value) -> row.put(key, value.matches("[0-9]{1,9}") ? number(value) : value));
+    storage.options().forEach((key, value) -> row.put(key, json(key, value)));
     if (storage.isDirectory()) {
       row.put("path", storage.directory().toString());
     }

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.Session;
 import org.quorate.cli.output.Rows;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine.ParseResult;
 
 /** HA state as the lines administrators read: {@code service vm:100 (node1, started)}. */
@@ -23,7 +24,7 @@ final class HaText {
    */
   static void status(Session session, @Nullable Object answer, boolean all) {
     for (Map<?, ?> row : Rows.of(answer)) {
-      boolean asItShouldBe = "1".equals(String.valueOf(row.get("healthy")));
+      boolean asItShouldBe = Flag.isOn(String.valueOf(row.get("healthy")));
       if (all || !asItShouldBe) {
         session.out().println(row.get("type") + " " + row.get("status"));
       }

@@ -7,6 +7,7 @@ import org.quorate.api.local.Session;
 import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -49,7 +50,7 @@ final class ProbeCommands {
   private static int list(Session session, @Nullable Object answer, ParseResult parsed) {
     for (var row : Rows.of(answer)) {
       Object health = row.get("health");
-      String disabled = "1".equals(String.valueOf(row.get("disable"))) ? " (disabled)" : "";
+      String disabled = Flag.isOn(String.valueOf(row.get("disable"))) ? " (disabled)" : "";
       session
           .out()
           .println(

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.Session;
 import org.quorate.cli.output.Rows;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine.ParseResult;
 
 /** HA rules as a table of what they say, or as in their file. */
@@ -31,7 +32,7 @@ final class RulesText {
     StringBuilder text = new StringBuilder().append(row.get("resources"));
     Object nodes = row.get("nodes");
     if (nodes != null) {
-      boolean strict = String.valueOf(row.get("strict")).equals("1");
+      boolean strict = Flag.isOn(String.valueOf(row.get("strict")));
       text.append(strict ? " only on " : " preferably on ").append(nodes);
     }
     Object affinity = row.get("affinity");

@@ -7,6 +7,7 @@ import org.quorate.api.local.Session;
 import org.quorate.cli.output.OutputFormat;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -44,7 +45,7 @@ final class StatusCommand {
     Object rows = ask(session, "current");
     boolean verbose =
         parsed.hasMatchedOption(VERBOSE)
-            && !"0".equals(parsed.<String>matchedOptionValue(VERBOSE, "1"));
+            && !Flag.isOff(parsed.<String>matchedOptionValue(VERBOSE, "1"));
     var format = Options.format(parsed);
     if (format.isPresent()) {
       Object answer = verbose ? ask(session, "manager_status") : rows;

@@ -23,6 +23,7 @@ import org.quorate.cli.schema.TaskFollower;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.Upid;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
@@ -211,7 +212,7 @@ public final class Pvesh implements Program {
             why -> {
               throw ApiException.parameter(name, why);
             });
-    return Type.BOOLEAN.normal(value).equals("1");
+    return Flag.isOn(value);
   }
 
   private static void refuseOtherNodes(Session session, Verb verb, String path) {

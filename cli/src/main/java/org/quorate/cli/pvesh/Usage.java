@@ -13,6 +13,7 @@ import org.quorate.api.schema.Permissions;
 import org.quorate.cli.schema.Commands;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -54,7 +55,7 @@ final class Usage {
   private static int show(Session session, ParseResult parsed) {
     String path = Pvesh.normal(parsed.matchedPositionalValue(0, "/"));
     String only = parsed.matchedOptionValue(COMMAND, "");
-    boolean verbose = Type.BOOLEAN.normal(parsed.matchedOptionValue(VERBOSE, "0")).equals("1");
+    boolean verbose = Flag.isOn(parsed.matchedOptionValue(VERBOSE, "0"));
     if (!only.isEmpty() && !Pvesh.VERBS.containsKey(only)) {
       throw new InvalidInput(
           "there is no command '" + Quoted.of(only) + "': use get, set, create or delete");

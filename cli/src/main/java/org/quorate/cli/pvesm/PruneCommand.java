@@ -9,6 +9,7 @@ import org.quorate.api.local.Session;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -77,7 +78,7 @@ final class PruneCommand {
             + "/storage/"
             + parsed.matchedPositionalValue(0, "")
             + "/prunebackups";
-    if (!parsed.hasMatchedOption(DRY_RUN) || "0".equals(parsed.matchedOptionValue(DRY_RUN, "1"))) {
+    if (!parsed.hasMatchedOption(DRY_RUN) || Flag.isOff(parsed.matchedOptionValue(DRY_RUN, "1"))) {
       return TaskFollower.show(session, session.calls().call(Verb.DELETE, url, parameters));
     }
     if (session.calls().call(Verb.GET, url, parameters) instanceof List<?> rows) {

@@ -10,6 +10,7 @@ import org.quorate.cli.output.OutputFormat;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -107,7 +108,7 @@ final class AgentCommands {
     Object status = begun;
     for (long left = seconds * 1000L; left > 0; left -= PAUSE_MS) {
       status = session.calls().call(Verb.GET, agent + "/exec-status", Map.of("pid", pid));
-      if (status instanceof Map<?, ?> told && !"0".equals(String.valueOf(told.get("exited")))) {
+      if (status instanceof Map<?, ?> told && !Flag.isOff(String.valueOf(told.get("exited")))) {
         break;
       }
       Thread.sleep(PAUSE_MS);

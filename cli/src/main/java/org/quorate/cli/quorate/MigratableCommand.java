@@ -10,6 +10,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
 import org.quorate.cli.schema.Commands;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
@@ -94,7 +95,7 @@ final class MigratableCommand {
   }
 
   private static boolean isOne(@Nullable Object flag) {
-    return "1".equals(String.valueOf(flag));
+    return Flag.isOn(String.valueOf(flag));
   }
 
   /** How long it would take, for a VM that runs. */

@@ -13,6 +13,7 @@ import org.quorate.guest.config.SshKeys;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 
 /**
  * The files of a cloud-init drive, as NoCloud or OpenStack's configuration drive has them. All but
@@ -102,7 +103,7 @@ public record Seed(String label, SortedMap<String, String> files) {
     }
     data.put("chpasswd", Map.of("expire", false));
     data.put("users", List.of("default"));
-    data.put("package_upgrade", !values.getOrDefault("ciupgrade", "1").equals("0"));
+    data.put("package_upgrade", !Flag.isOff(values.getOrDefault("ciupgrade", "")));
     return "#cloud-config\n" + Json.text(data);
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
 
 /** What a guest may get and lose while it runs, by its option {@code hotplug}. */
 public enum Hotplug {
@@ -21,11 +22,11 @@ public enum Hotplug {
 
   /** Reads {@code disk,network,usb}; {@code 1} is the usual, {@code 0} nothing. */
   public static Set<Hotplug> parse(String text) {
-    if (text.equals("1")) {
+    if (Flag.isOn(text)) {
       return Set.copyOf(USUAL);
     }
     Set<Hotplug> kinds = EnumSet.noneOf(Hotplug.class);
-    if (!text.equals("0")) {
+    if (!Flag.isOff(text)) {
       Arrays.stream(text.split("[,; ]+"))
           .filter(word -> !word.isEmpty())
           .forEach(word -> kinds.add(of(word)));

@@ -2,8 +2,10 @@ package org.quorate.guest.config;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -19,9 +21,9 @@ public record MachineType(String type) {
       Map.of(
           "type", ".*",
           "viommu", "intel|virtio",
-          "aw-bits", "3[2-9]|[45][0-9]|6[0-4]",
-          "enable-s3", "[01]",
-          "enable-s4", "[01]");
+          "aw-bits", "3[2-9]|[45][0-9]|6[0-4]");
+
+  private static final Set<String> SWITCHES = Set.of("enable-s3", "enable-s4");
 
   public MachineType {
     if (!type.matches("pc|q35|pc-(?:i440fx|q35)-[0-9]{1,2}\\.[0-9]{1,2}(?:\\.[0-9]{1,2})?")) {
@@ -46,7 +48,11 @@ public record MachineType(String type) {
     PropertyString parts = PropertyString.parse(text, "type");
     for (Map.Entry<String, String> part : parts.asMap().entrySet()) {
       String form = PARTS.get(part.getKey());
-      if (form == null || !part.getValue().matches(form)) {
+      boolean valid =
+          SWITCHES.contains(part.getKey())
+              ? Flag.parse(part.getValue()).isPresent()
+              : form != null && part.getValue().matches(form);
+      if (!valid) {
         throw new InvalidInput(
             "machine: '"
                 + Quoted.of(part.getKey() + "=" + part.getValue())

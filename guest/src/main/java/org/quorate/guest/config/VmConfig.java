@@ -80,22 +80,17 @@ public final class VmConfig {
 
   /** Whether it is cloned and never started. */
   public boolean isTemplate() {
-    return isNotOff("template");
+    return Flag.guards(get("template"));
   }
 
   /** Whether the guest and its disks must not be removed. */
   public boolean isProtected() {
-    return isNotOff("protection");
-  }
-
-  /** An option that guards data also holds when its value is no boolean. */
-  private boolean isNotOff(String key) {
-    return get(key).map(text -> Flag.parse(text).orElse(true)).orElse(false);
+    return Flag.guards(get("protection"));
   }
 
   /** Whether a boolean option is set and true, in any spelling that {@link Flag} reads. */
   public boolean isOn(String key) {
-    return get(key).flatMap(Flag::parse).orElse(false);
+    return Flag.isOn(get(key).orElse(""));
   }
 
   public Optional<String> get(String key) {

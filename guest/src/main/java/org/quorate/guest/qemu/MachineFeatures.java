@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.config.MachineType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /** What the option {@code machine} says beside the type. */
@@ -63,8 +64,7 @@ final class MachineFeatures {
           .get("enable-s" + state)
           .ifPresent(
               on ->
-                  line.add(
-                      "-global", chip + ".disable_s" + sleep + "=" + (on.equals("1") ? 0 : 1)));
+                  line.add("-global", chip + ".disable_s" + sleep + "=" + (Flag.isOn(on) ? 0 : 1)));
     }
     String width = parts.get("aw-bits").map(bits -> ",aw-bits=" + bits).orElse("");
     if (isIommu("intel")) {

@@ -22,6 +22,7 @@ import org.quorate.guest.config.Words;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -290,7 +291,7 @@ public final class QemuCommand {
       line.add("-smbios", "type=1" + system);
     }
     String generation = options.get("vmgenid").orElse("0");
-    if (!generation.equals("0")) {
+    if (!Flag.isOff(generation)) {
       line.device("vmgenid,guid=" + escaped(generation));
     }
     if (!options.flag("reboot", true)) {

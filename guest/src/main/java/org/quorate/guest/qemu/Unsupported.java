@@ -14,6 +14,7 @@ import org.quorate.guest.config.Throttle;
 import org.quorate.guest.config.VmOption;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -22,8 +23,8 @@ import org.quorate.model.config.PropertyString;
  * on them. Said when a guest starts and when an option is set.
  */
 public final class Unsupported {
-  /** Options of which nothing has an effect, and the value that asks for nothing. */
-  private static final Map<String, String> IDLE = Map.of("autostart", "0");
+  /** Options of which nothing has an effect, so that only false is silent. */
+  private static final Set<String> IDLE = Set.of("autostart");
 
   /** Options that have an effect only together with another one. */
   private static final Map<String, String> NEEDS =
@@ -84,9 +85,6 @@ public final class Unsupported {
 
   private static final List<String> CARD =
       List.of("model", "macaddr", "bridge", "mtu", "link_down", "tag", "trunks", "queues", "rate");
-
-  /** Parts that ask for nothing when they are off. */
-  private static final Set<String> OFF = Set.of("0", "off", "no", "false");
 
   private Unsupported() {}
 
@@ -149,9 +147,8 @@ public final class Unsupported {
   public static List<String> warnings(String key, SortedMap<String, String> values) {
     String value = values.getOrDefault(key, "");
     String option = VmOption.of(key).map(VmOption::name).orElse(key);
-    String idle = IDLE.get(option);
-    if (idle != null) {
-      return value.equals(idle) ? List.of() : List.of("option '" + key + "' has no effect yet");
+    if (IDLE.contains(option)) {
+      return Flag.isOff(value) ? List.of() : List.of("option '" + key + "' has no effect yet");
     }
     Optional<String> idleWithout = without(option, key, values);
     if (idleWithout.isPresent()) {
@@ -197,9 +194,10 @@ public final class Unsupported {
     boolean numaNode = key.matches("numa[0-9]");
     boolean idle =
         switch (needed) {
-          case "hugepages" -> !OFF.contains(values.get(key)) && !values.containsKey(needed);
+          case "hugepages" ->
+              !Flag.isOff(values.getOrDefault(key, "")) && !values.containsKey(needed);
           case "vga" -> !values.getOrDefault(needed, "").contains("qxl");
-          default -> numaNode && OFF.contains(values.getOrDefault("numa", "0"));
+          default -> numaNode && Flag.isOff(values.getOrDefault("numa", "0"));
         };
     String remedy = numaNode ? "numa: 1" : needed.equals("vga") ? "vga: qxl" : needed;
     return idle
@@ -239,7 +237,7 @@ public final class Unsupported {
   private static List<String> idleParts(String key, PropertyString given, List<String> parts) {
     return given.asMap().entrySet().stream()
         .filter(part -> !parts.contains(part.getKey()) && !Throttle.isLimit(part.getKey()))
-        .filter(part -> !OFF.contains(part.getValue()))
+        .filter(part -> !Flag.isOff(part.getValue()))
         .map(part -> key + ": '" + part.getKey() + "' has no effect yet")
         .toList();
   }

@@ -14,6 +14,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
@@ -192,7 +193,7 @@ public final class OrderFile {
         resources(section, AFTER),
         section.get(READY).map(Probe::parse).orElse(OrderRule.READY_DEFAULT),
         section.get(TIMEOUT).map(OrderFile::seconds).orElse(OrderRule.TIMEOUT_DEFAULT_SECONDS),
-        section.get(DISABLE).isPresent(),
+        section.get(DISABLE).filter(text -> !Flag.isOff(text)).isPresent(),
         comment);
   }
 

@@ -36,7 +36,7 @@ public final class GuestText {
    */
   public static Situation.Guest parse(String type, String text, NodeName home, boolean running) {
     GuestConfig config = GuestConfig.parse(text);
-    boolean template = config.flag("template");
+    boolean template = config.isTemplate();
     return new Situation.Guest(
         home,
         config.get(isVm(type) ? "name" : "hostname", ""),

@@ -16,6 +16,24 @@ public final class Flag {
     };
   }
 
+  /** Whether the text spells true; false for text that is no boolean. */
+  public static boolean isOn(String text) {
+    return parse(text).orElse(false);
+  }
+
+  /** Whether the text spells false; false for text that is no boolean. */
+  public static boolean isOff(String text) {
+    return !parse(text).orElse(true);
+  }
+
+  /**
+   * An option that protects data, as {@code template} does: it holds unless it is absent or spells
+   * false, so a typing error does not lift it.
+   */
+  public static boolean guards(Optional<String> option) {
+    return option.filter(text -> !isOff(text)).isPresent();
+  }
+
   /** The spelling written to files: {@code 1} or {@code 0}. */
   public static String text(boolean value) {
     return value ? "1" : "0";

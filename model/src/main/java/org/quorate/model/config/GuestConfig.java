@@ -40,7 +40,11 @@ public record GuestConfig(Map<String, String> settings) {
   }
 
   public boolean flag(String key) {
-    return Flag.parse(get(key, "0")).orElse(false);
+    return Flag.isOn(get(key, ""));
+  }
+
+  public boolean isTemplate() {
+    return Flag.guards(get("template"));
   }
 
   /** A VM's cores of all sockets. */

@@ -18,6 +18,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Flag;
 
 /**
  * A scenario as a person writes it, one statement a line:
@@ -182,8 +183,8 @@ final class ScenarioText {
         new ServiceEntry(
             new NodeName(words.get(2)),
             RequestedState.parse(words.get(3)),
-            !options.getOrDefault("failback", "1").equals("0"),
-            !options.getOrDefault("auto-rebalance", "1").equals("0"),
+            !Flag.isOff(options.getOrDefault("failback", "")),
+            !Flag.isOff(options.getOrDefault("auto-rebalance", "")),
             Integer.parseInt(options.getOrDefault("max_restart", "1")),
             Integer.parseInt(options.getOrDefault("max_relocate", "1")),
             options.get("group"),

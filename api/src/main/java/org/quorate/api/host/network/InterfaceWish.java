@@ -13,6 +13,7 @@ import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.config.Flag;
 
 /**
  * What somebody wants of an interface, in the options of interfaces(5); null takes one away.
@@ -143,7 +144,8 @@ record InterfaceWish(
       case "cidr6", "address6" -> six.put(ADDRESS, value);
       case GATEWAY -> four.put(GATEWAY, value);
       case "gateway6" -> six.put(GATEWAY, value);
-      case "bridge_vlan_aware" -> four.put("bridge-vlan-aware", "1".equals(value) ? "yes" : null);
+      case "bridge_vlan_aware" ->
+          four.put("bridge-vlan-aware", value != null && Flag.isOn(value) ? "yes" : null);
       case "bridge_ports" ->
           four.put("bridge-ports", value == null || value.isBlank() ? "none" : spaced(value));
       case "slaves", "bridge_vids" ->
