@@ -2,15 +2,15 @@ package org.quorate.guest;
 
 import java.util.Collection;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
 /** The option {@code protection}, which disables removing a VM and its disks (qm(1)). */
 final class Protection {
-  /** Saved memory goes with its snapshot or its resume, and a cloud-init drive is generated. */
-  private static final Pattern NO_DISK =
-      Pattern.compile("(.*/)?vm-[0-9]+-(state-[^/]+|cloudinit(\\.[a-z0-9]+)?)");
+  private static final Pattern CLOUD_INIT =
+      Pattern.compile("(.*/)?vm-[0-9]+-cloudinit(\\.[a-z0-9]+)?");
 
   private Protection() {}
 
@@ -33,13 +33,21 @@ final class Protection {
     }
   }
 
-  /** Whether the guest's volume must not be removed. */
+  /**
+   * Whether the guest's volume must not be removed. Saved memory is no disk, and goes with its
+   * snapshot or its resume; a cloud-init drive is generated.
+   */
   static boolean covers(VmConfig config, VolumeId volume) {
-    boolean attached =
-        config.values().keySet().stream()
-            .filter(key -> !key.equals("vmstate") && !key.startsWith("unused"))
-            .flatMap(key -> GuestDisks.drive(key, config.get(key).orElse("")).stream())
-            .anyMatch(drive -> !drive.cdrom() && drive.volume().filter(volume::equals).isPresent());
-    return config.isProtected() && (attached || !NO_DISK.matcher(volume.name()).matches());
+    return config.isProtected()
+        && !CLOUD_INIT.matcher(volume.name()).matches()
+        && !isSavedMemory(config, volume);
+  }
+
+  private static boolean isSavedMemory(VmConfig config, VolumeId volume) {
+    return Stream.concat(
+            Stream.of(config.values()),
+            config.snapshots().stream().flatMap(name -> config.snapshot(name).stream()))
+        .flatMap(values -> GuestDisks.volumeOf(values.getOrDefault("vmstate", "")).stream())
+        .anyMatch(volume::isSameAs);
   }
 }

@@ -214,6 +214,14 @@ class VolumeGuardTest {
   }
 
   @Test
+  void aProtectedGuestStillLosesTheMemoryOfADeletedSnapshot() throws Exception {
+    Path memory = stray("store/images/100/vm-100-state-old.raw");
+    append(node.file(VM), "protection: 1\n\n[old]\nvmstate: store:100/vm-100-state-old.raw");
+    node.guests.snapshots().delete(VM, "old", false, Progress.SILENT);
+    assertThat(memory).doesNotExist();
+  }
+
+  @Test
   void aBaseWithLinkedClonesIsNotResized() throws Exception {
     node.guests.clones().template(VM, Progress.SILENT);
     var unused = node.at().storages().link(VolumeId.parse("alias:100/base-100-disk-0.raw"), OTHER);
