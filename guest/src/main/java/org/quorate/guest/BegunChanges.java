@@ -49,9 +49,13 @@ final class BegunChanges {
   private static String inHand(VmConfig config) {
     return config.get("lock").isEmpty()
         ? ""
-        : config.snapshots().stream()
-            .filter(name -> !state(config, name).isEmpty())
-            .findFirst()
+        : Snapshots.unfinishedRollback(config)
+            .or(
+                () ->
+                    config.snapshots().stream()
+                        .filter(name -> !state(config, name).isEmpty())
+                        .filter(name -> !state(config, name).equals(Snapshots.LOST))
+                        .findFirst())
             .orElse("");
   }
 
@@ -80,7 +84,7 @@ final class BegunChanges {
           finish(vmid);
           left.remove(vmid);
         }
-      } catch (IOException | InvalidInput later) {
+      } catch (IOException | InvalidInput | Refused later) {
         log.warn("VM {} is locked by what was begun: {}", vmid, later.getMessage());
       }
     }
@@ -96,8 +100,8 @@ final class BegunChanges {
     Progress told = new Told(vmid, findings);
     if (Clones.isBegun(config)) {
       clones.makeTemplate(vmid, unlocked, told);
-    } else if (state(config, snapshot).equals(Snapshots.ROLLBACK)) {
-      snapshots.goBack(vmid, Snapshots.whole(unlocked, snapshot), snapshot, told);
+    } else if (Snapshots.unfinishedRollback(config).filter(snapshot::equals).isPresent()) {
+      snapshots.goBack(vmid, config, snapshot, told);
     } else if (!snapshot.isEmpty()) {
       snapshots.remove(vmid, unlocked, snapshot, false, told);
     }

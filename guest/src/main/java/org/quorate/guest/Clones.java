@@ -20,9 +20,12 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains;
+import org.quorate.storage.node.VolumeChains.Operation;
 
 /** Guests made from others. */
 public final class Clones {
@@ -109,6 +112,9 @@ public final class Clones {
         throw new Refused(
             drive.key() + " is a device of the host, which two VMs cannot have: remove it first");
       }
+    }
+    if (wish.snapshot().isPresent()) {
+      Snapshots.requireComplete(vmid, config, wish.snapshot().get());
     }
     if (wish.storage().isPresent()) {
       at.storages().requireImages(wish.storage().get());
@@ -213,6 +219,9 @@ public final class Clones {
       progress.line(drive.key() + ": '" + linked.id() + "' is a linked clone of '" + volume + "'");
       return linked;
     }
+    if (wish.snapshot().isPresent()) {
+      requireReadable(drive, volume, wish.snapshot().get());
+    }
     // A TPM writes its state without a format.
     Optional<DiskFormat> format =
         drive.bus() == Drive.Bus.TPMSTATE ? Optional.of(DiskFormat.RAW) : wish.format();
@@ -225,6 +234,23 @@ public final class Clones {
         format,
         allocated::add,
         progress);
+  }
+
+  /** qemu-img reads a snapshot inside a qcow2 file only up to the file's present size. */
+  private void requireReadable(Drive drive, VolumeId volume, String snapshot)
+      throws IOException, InterruptedException {
+    DiskSnapshots snapshots = new DiskSnapshots(at);
+    snapshots.requireUnchained(Operation.CLONE_SNAPSHOT, volume, snapshot);
+    Optional<DiskSize> then = drive.properties().get("size").map(DiskSize::parse);
+    Optional<DiskSize> now = at.storages().find(volume).map(Volume::size);
+    if (then.isPresent()
+        && now.isPresent()
+        && then.get().compareTo(now.get()) > 0
+        && snapshots.of(volume).inside()) {
+      throw new Refused(
+          "cannot clone %s at snapshot '%s': '%s' is smaller now. Enlarge it to %s with 'qm disk resize' first"
+              .formatted(drive.key(), snapshot, volume, then.get()));
+    }
   }
 
   private void identify(VmId vmid, SortedMap<String, String> values, Wish wish) {
@@ -264,6 +290,12 @@ public final class Clones {
       if (!config.snapshots().isEmpty()) {
         throw new Refused(
             "VM " + vmid + " has snapshots: delete them first, see 'qm listsnapshot " + vmid + "'");
+      }
+      for (Drive drive : Drive.in(config.values())) {
+        Optional<VolumeId> disk = drive.volume().filter(volume -> isDisk(vmid, drive, volume));
+        if (disk.isPresent()) {
+          new VolumeChains(at.storages()).require(Operation.TEMPLATE, disk.get());
+        }
       }
       makeTemplate(vmid, config, progress);
     }

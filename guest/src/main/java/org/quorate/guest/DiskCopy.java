@@ -1,6 +1,9 @@
 package org.quorate.guest;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +14,15 @@ import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.QcowHeader;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeSnapshots.RawImage;
+import org.quorate.storage.iscsi.IscsiUrl;
+import org.quorate.storage.node.VolumeChains;
+import org.quorate.storage.node.VolumeChains.Kind;
+import org.quorate.storage.process.Whole;
 
 /** Copies a volume that nobody writes to into a new one, by qemu-img; what is empty stays thin. */
 final class DiskCopy {
@@ -56,19 +66,76 @@ final class DiskCopy {
                 () -> new Refused(key + ": volume '" + from + "' does not exist on this node"));
     DiskFormat wanted =
         format.isPresent() ? format.get() : at.storages().format(target, source.format());
-    Volume made = new GuestDisks(at).allocate(target, owner, wanted, source.size(), progress);
-    allocated.add(made.id());
-    progress.line(key + ": copying '" + from + "' to '" + made.id() + "', " + source.size());
-    at.storages().activate(from);
-    List<String> image = new ArrayList<>(List.of("-f", source.format().word()));
-    snapshot.ifPresent(name -> image.addAll(List.of("-l", "snapshot.name=" + name)));
-    image.add(at.storages().address(from));
-    fill(key, image, made, progress);
-    return made;
+    try (Source image = open(source, snapshot)) {
+      Volume made = new GuestDisks(at).allocate(target, owner, wanted, image.size(), progress);
+      allocated.add(made.id());
+      progress.line(key + ": copying '" + from + "' to '" + made.id() + "', " + image.size());
+      fill(key, image.arguments(), made, progress);
+      return made;
+    }
   }
 
   /**
-   * Writes an image into a volume that was just allocated.
+   * A volume or one of its snapshots, readable until it is closed.
+   *
+   * @param arguments what and where it is, for qemu-img
+   * @param size as the guest sees it
+   */
+  record Source(List<String> arguments, DiskSize size, Closeable release) implements Closeable {
+    @Override
+    public void close() throws IOException {
+      release.close();
+    }
+  }
+
+  /** Makes a volume readable; with a name, that snapshot of it. */
+  Source open(Volume volume, Optional<String> snapshot) throws IOException, InterruptedException {
+    VolumeId id = volume.id();
+    Optional<RawImage> separate =
+        snapshot.isEmpty() ? Optional.empty() : new DiskSnapshots(at).of(id).open(snapshot.get());
+    if (separate.isPresent()) {
+      RawImage image = separate.get();
+      return new Source(List.of("-f", "raw", image.address()), image.size(), image);
+    }
+    boolean opened = false;
+    try {
+      at.storages().activate(id);
+      List<String> arguments = new ArrayList<>(List.of("-f", volume.format().word()));
+      snapshot.ifPresent(name -> arguments.addAll(List.of("-l", "snapshot.name=" + name)));
+      arguments.add(IscsiUrl.forQemuImg(at.storages().address(id)));
+      Source source = new Source(arguments, virtualSize(volume), () -> deactivate(at, id));
+      opened = true;
+      return source;
+    } finally {
+      if (!opened) {
+        deactivate(at, id);
+      }
+    }
+  }
+
+  /** A logical volume is larger than the qcow2 image on it. */
+  private DiskSize virtualSize(Volume volume) throws IOException {
+    if (!new VolumeChains(at.storages()).kind(volume.id()).equals(Optional.of(Kind.DEVICES))) {
+      return volume.size();
+    }
+    try (InputStream device = Files.newInputStream(at.storages().path(volume.id()))) {
+      return QcowHeader.parse(device.readNBytes(QcowHeader.LENGTH))
+          .map(header -> new DiskSize(header.virtualBytes()))
+          .orElseThrow(() -> new IOException("'" + volume.id() + "' holds no qcow2 image"));
+    }
+  }
+
+  /** Deactivates a volume after a copy, unless it is open. A failure does not undo the copy. */
+  static void deactivate(Workplace at, VolumeId volume) throws IOException {
+    Optional<VmId> owner = volume.owner();
+    if (owner.isPresent()) {
+      Whole.run(() -> new ActiveVolumes(at).release(owner.get(), List.of(volume)));
+    }
+  }
+
+  /**
+   * Writes an image into a volume that was just allocated. The writes are durable when this
+   * returns, and the volume is deactivated.
    *
    * @param key what it is called in what is told
    * @param image what and where it is, in qemu-img's words
@@ -83,11 +150,13 @@ final class DiskCopy {
       arguments.add("--target-is-zero");
     }
     arguments.addAll(image);
-    arguments.add(target);
+    arguments.add(IscsiUrl.forQemuImg(target));
     try (DurableWrites writes = DurableWrites.toNew(target)) {
       writes.run("convert", arguments, percent(key, progress));
     } catch (IOException failed) {
       throw notCopied(key, failed);
+    } finally {
+      deactivate(at, made.id());
     }
   }
 

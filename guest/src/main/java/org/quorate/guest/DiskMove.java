@@ -18,6 +18,7 @@ import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.process.Whole;
 
 /**
@@ -72,6 +73,7 @@ final class DiskMove {
       NewDisks allocated)
       throws IOException, InterruptedException {
     requireKept(drive, "move it");
+    new VolumeChains(at.storages()).require(VolumeChains.Operation.MOVE_RUNNING, old.id());
     DiskFormat wanted =
         format.isPresent() ? format.get() : at.storages().format(target, old.format());
     Volume made = new GuestDisks(at).allocate(target, vmid, wanted, old.size(), progress);

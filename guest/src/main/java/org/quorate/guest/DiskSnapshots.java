@@ -1,34 +1,31 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.copy.DurableWrites;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
+import org.quorate.storage.node.VolumeChains;
+import org.quorate.storage.node.VolumeChains.Kind;
+import org.quorate.storage.node.VolumeChains.Operation;
+import org.quorate.storage.process.Program;
+import org.quorate.storage.process.Whole;
 import tools.jackson.databind.JsonNode;
 
 /** The snapshots of a guest's disks: of all, or of none. */
 final class DiskSnapshots {
-  /** A snapshot writes metadata only; of a large disk on a slow storage that takes seconds. */
-  private static final Duration LIMIT = Duration.ofMinutes(5);
-
-  /** To go back to when a rollback fails half-way; a snapshot of a guest cannot be called so. */
-  private static final String SAFETY = "before.rollback";
-
-  /** The same of earlier versions, in qcow2 files only. */
-  private static final String FORMER_SAFETY = "before rollback";
-
   private final Workplace at;
 
   DiskSnapshots(Workplace at) {
@@ -71,6 +68,7 @@ final class DiskSnapshots {
                 + volume
                 + "' is a template's disk, which does not change: clone the template");
       }
+      new VolumeChains(at.storages()).require(Operation.SNAPSHOT, volume);
       if (at.storages().snapshots(volume).isEmpty()) {
         String remedy =
             key.startsWith("tpmstate")
@@ -81,7 +79,7 @@ final class DiskSnapshots {
     }
   }
 
-  private VolumeSnapshots of(VolumeId volume) throws IOException {
+  VolumeSnapshots of(VolumeId volume) throws IOException {
     return at.storages()
         .snapshots(volume)
         .orElseThrow(() -> new Refused("'" + volume + "' cannot have snapshots"));
@@ -135,7 +133,7 @@ final class DiskSnapshots {
       throws IOException, InterruptedException {
     if (!actions.isEmpty()) {
       try (QmpClient qmp = at.qmp(vmid)) {
-        qmp.execute("transaction", Map.of("actions", actions), LIMIT);
+        qmp.execute("transaction", Map.of("actions", actions), Program.NO_LIMIT);
       }
     }
   }
@@ -153,8 +151,12 @@ final class DiskSnapshots {
     boolean all = false;
     try {
       for (VolumeId volume : disks) {
-        of(volume).take(name);
-        taken.add(volume);
+        durably(
+            volume,
+            () -> {
+              of(volume).take(name);
+              taken.add(volume);
+            });
       }
       all = true;
     } finally {
@@ -200,14 +202,14 @@ final class DiskSnapshots {
   private void deleteOpen(VmId vmid, String device, String name)
       throws IOException, InterruptedException {
     try (QmpClient qmp = at.qmp(vmid)) {
-      for (JsonNode node : qmp.execute("query-named-block-nodes", LIMIT)) {
+      for (JsonNode node : qmp.execute("query-named-block-nodes", Program.NO_LIMIT)) {
         boolean ours = node.path("node-name").asString("").equals(device);
         for (JsonNode snapshot : node.path("image").path("snapshots")) {
           if (ours && snapshot.path("name").asString("").equals(name)) {
             qmp.execute(
                 "blockdev-snapshot-delete-internal-sync",
                 Map.of("device", device, "name", name),
-                LIMIT);
+                Program.NO_LIMIT);
           }
         }
       }
@@ -218,6 +220,7 @@ final class DiskSnapshots {
   void require(SortedMap<String, VolumeId> disks, String name)
       throws IOException, InterruptedException {
     for (Map.Entry<String, VolumeId> disk : disks.entrySet()) {
+      requireUnchained(Operation.ROLL_BACK, disk.getValue(), name);
       VolumeSnapshots snapshots = of(disk.getValue());
       boolean has =
           (!snapshots.inside() || at.storages().find(disk.getValue()).isPresent())
@@ -233,48 +236,40 @@ final class DiskSnapshots {
             what
                 + "goes back to its newest snapshot only: delete "
                 + String.join(", ", newer)
-                + " first, with 'qm delsnapshot'");
+                + " first, with 'qm delsnapshot', or with 'zfs destroy' if another program took it");
       }
     }
   }
 
-  /**
-   * Puts the disks of a stopped guest back; when one fails, all are as they were that can return.
-   * Those that cannot go back last, and do so again when the rollback is repeated.
-   */
-  void rollback(VmId vmid, SortedMap<String, VolumeId> disks, String name)
+  /** Refuses a snapshot that is a member of a volume chain; one inside its top file is usable. */
+  void requireUnchained(Operation operation, VolumeId volume, String name)
       throws IOException, InterruptedException {
-    SortedMap<String, VolumeId> returning = new TreeMap<>();
-    List<VolumeId> last = new ArrayList<>();
-    for (Map.Entry<String, VolumeId> disk : disks.entrySet()) {
-      if (of(disk.getValue()).keepsNewer()) {
-        returning.put(disk.getKey(), disk.getValue());
-      } else {
-        last.add(disk.getValue());
-      }
+    VolumeChains chains = new VolumeChains(at.storages());
+    if (!chains.kind(volume).equals(Optional.of(Kind.FILES)) || !of(volume).has(name)) {
+      chains.require(operation, volume);
     }
-    for (String left : List.of(SAFETY, FORMER_SAFETY)) {
-      delete(vmid, returning, left); // by a daemon that ended meanwhile
+  }
+
+  /** Takes a snapshot of one volume that nothing writes to. */
+  void take(VolumeId volume, String name) throws IOException, InterruptedException {
+    durably(volume, () -> of(volume).take(name));
+  }
+
+  /** Rolls back one volume that nothing uses. */
+  void rollback(VolumeId volume, String name) throws IOException, InterruptedException {
+    durably(volume, () -> of(volume).rollback(name));
+  }
+
+  /** Snapshots inside a file are written by qemu-img, whose exit code does not cover its flush. */
+  private void durably(VolumeId volume, Whole.Action change)
+      throws IOException, InterruptedException {
+    if (!of(volume).inside()) {
+      change.run();
+      return;
     }
-    take(returning.values(), SAFETY);
-    List<VolumeId> changed = new ArrayList<>();
-    boolean all = false;
-    try {
-      for (VolumeId volume : returning.values()) {
-        changed.add(volume);
-        of(volume).rollback(name);
-      }
-      for (VolumeId volume : last) {
-        of(volume).rollback(name);
-      }
-      all = true;
-    } finally {
-      if (!all) {
-        for (VolumeId volume : changed) {
-          of(volume).rollback(SAFETY);
-        }
-      }
-      deleteTaken(List.copyOf(returning.values()), SAFETY);
+    try (DurableWrites writes = DurableWrites.toExisting(at.storages().address(volume))) {
+      change.run();
+      writes.confirm();
     }
   }
 }

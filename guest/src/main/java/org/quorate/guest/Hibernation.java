@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +34,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
 
 /**
@@ -166,6 +166,8 @@ final class Hibernation {
       Path volume = at.storages().path(room.volume());
       long bytes = save(vmid, qmp, room.hardware(), room.cpuFlags(), volume);
       progress.line("saved " + (bytes >> 20) + " MiB");
+    } finally {
+      DiskCopy.deactivate(at, room.volume());
     }
   }
 
@@ -198,17 +200,17 @@ final class Hibernation {
   VmConfig asleep(
       VmId vmid, VmConfig config, VolumeId memory, NewDisks.Taker allocated, Progress progress)
       throws IOException, InterruptedException {
-    DiskSize size =
+    Volume saved =
         at.storages()
             .find(memory)
-            .orElseThrow(() -> new Refused("the VM's memory '" + memory + "' does not exist"))
-            .size();
+            .orElseThrow(() -> new Refused("the VM's memory '" + memory + "' does not exist"));
     String own = "vm-" + vmid + "-state-suspend";
-    Volume copy = at.storages().create(memory.storage(), vmid, own, DiskFormat.RAW, size);
+    Volume copy = at.storages().create(memory.storage(), vmid, own, DiskFormat.RAW, saved.size());
     allocated.add(copy.id());
-    at.storages().activate(memory);
-    new DiskCopy(at)
-        .fill("the memory", List.of("-f", "raw", at.storages().address(memory)), copy, progress);
+    DiskCopy copies = new DiskCopy(at);
+    try (DiskCopy.Source source = copies.open(saved, Optional.empty())) {
+      copies.fill("the memory", source.arguments(), copy, progress);
+    }
     return config.with("lock", ASLEEP).with(STATE, copy.id().toString());
   }
 
@@ -250,7 +252,7 @@ final class Hibernation {
     Files.deleteIfExists(socket);
     try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       listener.bind(UnixDomainSocketAddress.of(socket));
-      qmp.execute("stop", LIMIT);
+      qmp.execute("stop", Program.NO_LIMIT); // it flushes all disks
       qmp.execute("migrate-set-parameters", Map.of("max-bandwidth", 1L << 40), LIMIT);
       CompletableFuture<Long> written = new CompletableFuture<>();
       Thread.ofVirtual()
@@ -258,13 +260,23 @@ final class Hibernation {
           .start(
               () -> {
                 try (SocketChannel stream = listener.accept()) {
-                  written.complete(SavedState.write(volume, hardware, flags, stream));
+                  try {
+                    written.complete(SavedState.write(volume, hardware, flags, stream));
+                  } catch (IOException failed) { // known before QEMU sees the stream end
+                    written.completeExceptionally(failed);
+                  }
                 } catch (IOException | RuntimeException failed) {
                   written.completeExceptionally(failed);
                 }
               });
       qmp.execute("migrate", Map.of("uri", "unix:" + socket), LIMIT);
-      await(qmp);
+      try {
+        await(qmp);
+      } catch (IOException broken) {
+        if (!written.isCompletedExceptionally()) { // else the volume's error is the cause
+          throw broken;
+        }
+      }
       return written.get();
     } catch (ExecutionException failed) {
       throw new IOException(
@@ -285,7 +297,7 @@ final class Hibernation {
         state.send(volume, qemu);
       }
       await(qmp);
-      qmp.execute("cont", LIMIT);
+      qmp.execute("cont", Program.NO_LIMIT); // it reads their metadata
     } finally {
       Files.deleteIfExists(socket);
     }
@@ -294,7 +306,7 @@ final class Hibernation {
   private static void await(QmpClient qmp) throws IOException, InterruptedException {
     SendingQemu qemu = new SendingQemu(qmp);
     while (true) {
-      Transfer transfer = qemu.transfer();
+      Transfer transfer = qemu.transfer(Program.NO_LIMIT);
       switch (transfer.sending()) {
         case COMPLETED -> {
           return;

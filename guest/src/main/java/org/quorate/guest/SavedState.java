@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import org.quorate.guest.qemu.Arrangement;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.config.Flag;
 
 /**
  * A guest's memory on a volume: a head of lines that says what machine it belongs to, then QEMU's
@@ -50,7 +51,10 @@ record SavedState(Hardware hardware, Set<String> cpuFlags, long bytes) {
       long bytes = at - HEAD_BYTES;
       ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
       head.put(new SavedState(hardware, cpuFlags, bytes).head().getBytes(StandardCharsets.UTF_8));
-      file.write(head.rewind(), 0);
+      head.rewind();
+      while (head.hasRemaining()) {
+        file.write(head, head.position());
+      }
       file.force(false);
       return bytes;
     }
@@ -76,7 +80,11 @@ record SavedState(Hardware hardware, Set<String> cpuFlags, long bytes) {
     try (FileChannel file = FileChannel.open(volume, StandardOpenOption.READ)) {
       long at = 0;
       while (at < bytes) {
-        at += file.transferTo(HEAD_BYTES + at, bytes - at, to);
+        long sent = file.transferTo(HEAD_BYTES + at, bytes - at, to);
+        if (sent == 0) {
+          throw new IOException("'" + volume + "' is shorter than the state that it should hold");
+        }
+        at += sent;
       }
     }
   }
@@ -110,7 +118,7 @@ record SavedState(Hardware hardware, Set<String> cpuFlags, long bytes) {
     return new SavedState(
         new Hardware(
             lines.getOrDefault("machine", ""),
-            lines.getOrDefault("kvm", "").equals("1"),
+            Flag.parse(lines.getOrDefault("kvm", "")).orElse(false),
             number(lines.getOrDefault("memory", "")),
             mtus,
             Arrangement.parse(lines.getOrDefault("arrangement", ""))),

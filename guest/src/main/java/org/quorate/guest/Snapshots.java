@@ -2,6 +2,7 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -15,7 +16,9 @@ import org.quorate.guest.files.GuestLocks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.model.replication.LocalDisks;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains.Operation;
 import org.quorate.storage.process.Whole;
 
 /**
@@ -30,6 +33,10 @@ public final class Snapshots {
   static final String STATE = "snapstate";
 
   static final String ROLLBACK = "rollback";
+
+  /** The state of a snapshot that stayed on a failed node. */
+  static final String LOST = LocalDisks.LOST;
+
   private static final String PARENT = "parent";
   private static final String LOCK = "lock";
 
@@ -63,7 +70,7 @@ public final class Snapshots {
     try {
       disks.requireAble(DiskSnapshots.disks(at.config(vmid).values()));
       return true;
-    } catch (Refused why) {
+    } catch (Refused | InvalidInput why) {
       return false;
     }
   }
@@ -157,35 +164,73 @@ public final class Snapshots {
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = at.lock(vmid)) {
       VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
-      if (snapshot(vmid, config, name).containsKey(STATE)) {
-        throw new Refused(
-            "snapshot '"
-                + name
-                + "' is not whole: delete it with 'qm delsnapshot "
-                + vmid
-                + " "
-                + name
-                + "'");
+      boolean repeated =
+          unfinishedRollback(config).filter(name::equals).isPresent()
+              && config.get(LOCK).orElse(ROLLBACK).equals(ROLLBACK);
+      if (!repeated) {
+        Workplace.requireUnlocked(vmid, config, false);
+        requireComplete(vmid, config, name);
       }
       goBack(vmid, config, name, progress);
     }
   }
 
+  /** Refuses a snapshot whose content is not on all disks. */
+  static void requireComplete(VmId vmid, VmConfig config, String name) {
+    String state = snapshot(vmid, config, name).get(STATE);
+    String remedy = " it with 'qm delsnapshot " + vmid + " " + name + "'";
+    if (LOST.equals(state)) {
+      throw new Refused(
+          "snapshot '"
+              + name
+              + "' was lost in a failover: snapshots are not replicated. Delete"
+              + remedy);
+    }
+    if (state != null) {
+      throw new Refused("snapshot '" + name + "' is not whole: delete" + remedy);
+    }
+  }
+
+  /** The snapshot to which a rollback began and did not end, with or without the lock. */
+  static Optional<String> unfinishedRollback(VmConfig config) {
+    return config.snapshots().stream()
+        .filter(name -> ROLLBACK.equals(config.snapshot(name).orElseThrow().get(STATE)))
+        .findFirst();
+  }
+
+  /** Refuses a guest whose disks may be a mix of two states. */
+  static void requireNoUnfinishedRollback(VmId vmid, VmConfig config) {
+    Optional<String> name = unfinishedRollback(config);
+    if (name.isPresent()) {
+      throw new Refused(unfinished(vmid, name.get()));
+    }
+  }
+
+  private static String unfinished(VmId vmid, String name) {
+    return "VM %s is locked (rollback): the rollback to snapshot '%s' has not ended, and its disks may be a mix of two states. Finish it with 'qm rollback %s %s'"
+        .formatted(vmid, name, vmid, name);
+  }
+
   /**
-   * Who has the guest's lock goes back, also when that was begun before.
-   *
-   * @param config unlocked, and with whole snapshots
+   * Rolls back, or resumes a rollback that did not end. Call with the guest's lock held. The
+   * configuration stays locked for as long as the disks may be a mix of two states.
    */
-  void goBack(VmId vmid, VmConfig config, String name, Progress progress)
+  void goBack(VmId vmid, VmConfig found, String name, Progress progress)
       throws IOException, InterruptedException {
+    VmConfig config = whole(found.without(LOCK), name);
     SortedMap<String, String> values = snapshot(vmid, config, name);
     SortedMap<String, VolumeId> back = DiskSnapshots.disks(values);
     disks.require(back, name);
+    for (VolumeId volume : back.values()) {
+      at.storages().requireExclusive("roll back", volume, vmid);
+    }
     VmConfig changed = rolledBack(vmid, config, name, values);
     if (at.process(vmid).isPresent()) {
       stop.stop(vmid, progress);
     }
+    DiskRollback rollback =
+        new DiskRollback(disks, back.values(), name, unfinishedRollback(found).isPresent());
+    rollback.prepare();
     SortedMap<String, String> begun = new TreeMap<>(values);
     begun.put(STATE, ROLLBACK);
     at.store()
@@ -202,17 +247,23 @@ public final class Snapshots {
         VolumeId volume = VolumeId.parse(memory);
         changed = hibernation.asleep(vmid, changed, volume, fresh::add, progress);
       }
-      disks.rollback(vmid, back, name);
+      rollback.run(progress);
       done = true;
+    } catch (IOException failed) {
+      throw rollback.isMixed()
+          ? new IOException(failed.getMessage() + "; " + unfinished(vmid, name), failed)
+          : failed;
     } finally {
-      at.store().conclude(vmid, done ? changed : config);
+      if (!rollback.isMixed()) {
+        at.store().conclude(vmid, done ? changed : config);
+      }
       fresh.end(done);
     }
     progress.line("VM " + vmid + " is as it was at snapshot '" + name + "'");
   }
 
   /** The configuration without a note of what is being done with a snapshot. */
-  static VmConfig whole(VmConfig config, String name) {
+  private static VmConfig whole(VmConfig config, String name) {
     SortedMap<String, String> values = new TreeMap<>(config.snapshot(name).orElseThrow());
     values.remove(STATE);
     return config.withSnapshot(name, values, config.snapshotDescription(name));
@@ -237,8 +288,26 @@ public final class Snapshots {
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = at.lock(vmid)) {
       VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
-      remove(vmid, config, name, force, progress);
+      boolean abandons =
+          force
+              && config.get(LOCK).isEmpty()
+              && unfinishedRollback(config).filter(name::equals).isPresent();
+      if (abandons) {
+        progress.warn(
+            "the rollback is abandoned, and the disks may be a mix of two states; their snapshot '"
+                + DiskRollback.SAFETY
+                + "' stays until the next rollback");
+      } else {
+        Workplace.requireUnlocked(vmid, config, false);
+      }
+      SortedMap<String, String> values = snapshot(vmid, config, name);
+      boolean forced = force || LOST.equals(values.get(STATE));
+      if (!forced) {
+        for (VolumeId volume : DiskSnapshots.disks(values).values()) {
+          disks.requireUnchained(Operation.DELETE_SNAPSHOT, volume, name);
+        }
+      }
+      remove(vmid, config, name, forced, progress);
     }
   }
 
@@ -270,13 +339,16 @@ public final class Snapshots {
   private void delete(
       VmId vmid, SortedMap<String, VolumeId> of, String name, boolean force, Progress progress)
       throws IOException, InterruptedException {
-    try {
-      Whole.run(() -> disks.delete(vmid, of, name));
-    } catch (IOException resists) {
-      if (!force) {
-        throw resists;
+    for (Map.Entry<String, VolumeId> disk : of.entrySet()) {
+      SortedMap<String, VolumeId> one = new TreeMap<>(Map.ofEntries(disk));
+      try {
+        Whole.run(() -> disks.delete(vmid, one, name));
+      } catch (IOException | Refused | InvalidInput resists) {
+        if (!force) {
+          throw resists;
+        }
+        progress.warn(String.valueOf(resists.getMessage()));
       }
-      progress.warn(String.valueOf(resists.getMessage()));
     }
   }
 

@@ -2,7 +2,7 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.Drive;
@@ -101,16 +101,10 @@ record StoppedCopy(Workplace at, Cluster cluster, CopiedDisks copied, Terms term
     Volume volume =
         at.storages().find(id).orElseThrow(() -> new IOException("'" + id + "' does not exist"));
     progress.line(key + ": copying '" + id + "' to node '" + peer.name() + "' (NBD, TLS)");
-    at.storages().activate(id);
-    try (TlsDirectory identity = at.identity()) {
-      new DiskCopy(at)
-          .send(
-              key,
-              List.of("-f", volume.format().word(), at.storages().address(id)),
-              peer,
-              identity,
-              terms.bytesPerSecond(),
-              progress);
+    DiskCopy copy = new DiskCopy(at);
+    try (DiskCopy.Source source = copy.open(volume, Optional.empty());
+        TlsDirectory identity = at.identity()) {
+      copy.send(key, source.arguments(), peer, identity, terms.bytesPerSecond(), progress);
     }
   }
 }

@@ -112,6 +112,9 @@ record Workplace(
 
   /** Refuses when an operation has locked the configuration. */
   static void requireUnlocked(VmId vmid, VmConfig config, boolean ignoreLock) {
+    if (!ignoreLock) {
+      Snapshots.requireNoUnfinishedRollback(vmid, config);
+    }
     config
         .get("lock")
         .filter(lock -> !ignoreLock)

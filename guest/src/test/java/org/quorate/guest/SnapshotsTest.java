@@ -160,8 +160,9 @@ class SnapshotsTest {
         .isInstanceOf(Refused.class)
         .hasMessageContaining("has no snapshot 'first'");
     DiskSnapshots disks = new DiskSnapshots(node.at());
-    assertThatThrownBy(() -> disks.rollback(VM, DiskSnapshots.disks(config().values()), "first"))
-        .isInstanceOf(IOException.class);
+    DiskRollback rollback =
+        new DiskRollback(disks, DiskSnapshots.disks(config().values()).values(), "first", false);
+    assertThatThrownBy(() -> rollback.run(Progress.SILENT)).isInstanceOf(IOException.class);
     assertThat(holds(disk(0), 2) && holds(disk(1), 2)).isTrue();
     assertThat(config().text()).isEqualTo(before);
   }

@@ -15,6 +15,7 @@ import org.quorate.guest.process.Polling;
 import org.quorate.guest.process.TcpOptions;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
+import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
 import tools.jackson.databind.JsonNode;
 
@@ -25,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 public final class Blocks {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** Opening a file on a storage that is busy, or closing one with much to write. */
+  /** For queries, which wait while QEMU is busy with a storage. */
   private static final Duration SLOW = Duration.ofMinutes(5);
 
   private static final Duration SHORT_PAUSE = Duration.ofMillis(20);
@@ -71,11 +72,15 @@ public final class Blocks {
     return QmpClient.connect(socket, LIMIT);
   }
 
-  /** Runs one command of QEMU's monitor protocol. */
+  /**
+   * Runs one QMP command. Only queries have a time limit: the others may open, drain or flush a
+   * disk, which takes longer the larger it is.
+   */
   public JsonNode execute(String command, Map<String, ?> arguments)
       throws IOException, InterruptedException {
     try (QmpClient qmp = connect()) {
-      return qmp.execute(command, arguments, SLOW);
+      return qmp.execute(
+          command, arguments, command.startsWith("query-") ? SLOW : Program.NO_LIMIT);
     }
   }
 

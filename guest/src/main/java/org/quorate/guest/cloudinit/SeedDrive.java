@@ -9,7 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.quorate.guest.copy.DurableWrites;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.iscsi.IscsiUrl;
 import org.quorate.storage.process.Program;
 
 /** Writes a {@link Seed} to a volume, as a CD. */
@@ -53,17 +55,16 @@ public final class SeedDrive {
               "-output",
               image.toString(),
               tree.toString()));
-      run(
-          List.of(
-              "qemu-img",
-              "convert",
-              "-n",
-              "-f",
-              "raw",
-              "-O",
-              format.word(),
-              image.toString(),
-              volume));
+      try (DurableWrites writes = DurableWrites.toExisting(volume)) {
+        String target = IscsiUrl.forQemuImg(volume);
+        writes.run(
+            "convert",
+            List.of("-n", "-f", "raw", "-O", format.word(), image.toString(), target),
+            done -> {});
+      } catch (IOException failed) {
+        throw new IOException(
+            "the cloud-init drive cannot be made: " + failed.getMessage(), failed);
+      }
     } finally {
       remove(work);
     }

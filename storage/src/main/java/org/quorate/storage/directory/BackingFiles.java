@@ -3,6 +3,8 @@ package org.quorate.storage.directory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
@@ -70,6 +72,49 @@ final class BackingFiles {
     } catch (InvalidInput elsewhere) {
       return Optional.empty(); // told when somebody wants to use it
     }
+  }
+
+  /**
+   * The snapshot files of a volume chain, the newest first: backing files beside the disk that are
+   * no volumes themselves. The list ends at a file that cannot be read.
+   */
+  List<Path> snapshots(Path disk) {
+    List<Path> chain = new ArrayList<>();
+    Path file = disk;
+    try {
+      while (file.toString().endsWith(".qcow2") && chain.size() < MAX_CHAIN) {
+        Optional<Path> next =
+            behind(file, QcowFile.read(file))
+                .filter(one -> one.resolveSibling("").equals(disk.resolveSibling("")))
+                .filter(one -> !isVolume(one));
+        if (next.isEmpty()) {
+          break;
+        }
+        file = next.get();
+        chain.add(file);
+      }
+    } catch (IOException | InvalidInput unreadable) {
+      // Reported by require() when the disk is used.
+    }
+    return chain;
+  }
+
+  private static boolean isVolume(Path file) {
+    return String.valueOf(file.getFileName()).matches("(vm|base)-.*");
+  }
+
+  /** Those of {@link #snapshots} that no other volume beside the disk reads. */
+  List<Path> exclusiveSnapshots(Path disk) throws IOException {
+    List<Path> chain = snapshots(disk);
+    if (!chain.isEmpty()) {
+      for (String name : DirectoryStorage.names(disk.resolveSibling(""))) {
+        Path other = disk.resolveSibling(name);
+        if (isVolume(other) && !other.equals(disk)) {
+          chain.removeAll(snapshots(other));
+        }
+      }
+    }
+    return chain;
   }
 
   /**

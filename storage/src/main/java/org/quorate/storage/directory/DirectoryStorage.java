@@ -157,7 +157,7 @@ public final class DirectoryStorage implements Storage {
       if (Files.exists(plain(id))) {
         throw new FileAlreadyExistsException(plain(id).toString());
       }
-      own.get().create(definition.option("nocow").filter("1"::equals).isPresent());
+      own.get().create(definition.flag("nocow", false));
     }
     Files.createFile(
         path(id),
@@ -165,6 +165,8 @@ public final class DirectoryStorage implements Storage {
     boolean filled = false;
     try {
       filling.fill(id);
+      Durable.syncName(plain(id));
+      Durable.sync(images());
       filled = true;
     } finally {
       if (!filled) {
@@ -204,6 +206,7 @@ public final class DirectoryStorage implements Storage {
     } else {
       Files.move(plain(from), plain(to));
     }
+    Durable.syncName(plain(to));
   }
 
   @Override
@@ -305,9 +308,18 @@ public final class DirectoryStorage implements Storage {
       if (sharesBlocks()) {
         SharedBlocks.free(plain(volume));
       }
+      List<Path> snapshots = backing.exclusiveSnapshots(plain(volume));
       Files.deleteIfExists(plain(volume));
+      for (Path snapshot : snapshots) {
+        Files.deleteIfExists(snapshot);
+      }
     }
     removeIfEmpty(plain(volume).resolveSibling(""));
+  }
+
+  /** Whether a disk's snapshots are files behind it, as Proxmox VE's volume chains have them. */
+  public boolean isChain(VolumeId disk) {
+    return !backing.snapshots(path(disk)).isEmpty();
   }
 
   /** The disk as it is; empty when there is none. */

@@ -3,7 +3,6 @@ package org.quorate.storage.directory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.storage.DiskFormat;
@@ -18,9 +17,6 @@ import org.quorate.storage.process.Whole;
  * @param id named in what goes wrong
  */
 record DiskFile(VolumeId id, Path path) {
-  /** A file system that cannot share blocks copies them. */
-  private static final Duration LIMIT = Duration.ofMinutes(10);
-
   /** Makes it an empty disk, which takes no room yet. */
   void makeEmpty(DiskFormat format, DiskSize size) throws IOException {
     switch (format) {
@@ -42,7 +38,8 @@ record DiskFile(VolumeId id, Path path) {
   /** Has it begin as another file; the file system keeps once what both have in common. */
   void share(Path other) throws IOException, InterruptedException {
     List<String> argv = List.of("cp", "--reflink=auto", other.toString(), path.toString());
-    require("clone", argv, Program.run(argv, LIMIT));
+    require("clone", argv, Program.run(argv, Program.NO_LIMIT));
+    Durable.sync(path);
   }
 
   /** Makes it larger; it takes the image's lock, so that nothing changes below a running QEMU. */
@@ -57,7 +54,7 @@ record DiskFile(VolumeId id, Path path) {
   private void qemuImg(String what, String... arguments) throws IOException {
     List<String> argv = new ArrayList<>(List.of("qemu-img"));
     argv.addAll(List.of(arguments));
-    require(what, argv, Whole.get(() -> Program.run(argv, LIMIT)));
+    require(what, argv, Whole.get(() -> Program.run(argv, Program.NO_LIMIT)));
   }
 
   private void require(String what, List<String> argv, Program.Result result) throws IOException {

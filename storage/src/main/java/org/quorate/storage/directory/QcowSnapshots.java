@@ -1,7 +1,6 @@
 package org.quorate.storage.directory;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -12,9 +11,6 @@ import org.quorate.storage.process.Whole;
 
 /** Snapshots inside a qcow2 file. */
 public final class QcowSnapshots implements VolumeSnapshots {
-  /** They are metadata only; of a large disk on a slow storage that takes seconds. */
-  private static final Duration LIMIT = Duration.ofMinutes(5);
-
   private static final Pattern BITMAP =
       Pattern.compile("\"name\": \"((?:replica|rest)-[0-9a-f-]+)\",\\s*\"granularity\"");
 
@@ -77,7 +73,7 @@ public final class QcowSnapshots implements VolumeSnapshots {
   }
 
   private String succeed(List<String> argv) throws IOException {
-    Program.Result result = Whole.get(() -> Program.run(argv, LIMIT));
+    Program.Result result = Whole.get(() -> Program.run(argv, Program.NO_LIMIT));
     if (result.exitCode() != 0) {
       throw new IOException("snapshot of '" + file + "' failed: " + result.errors());
     }

@@ -118,6 +118,7 @@ public final class Receiving implements Closeable {
   /** It is whole and {@link #sync} was called: it has its name from now on. */
   public void keep() throws IOException {
     Files.move(hidden, target, StandardCopyOption.ATOMIC_MOVE);
+    Durable.syncName(target);
   }
 
   @Override

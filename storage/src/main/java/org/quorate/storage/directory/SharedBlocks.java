@@ -4,17 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.SnapshotName;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.process.Program;
 
 /** Snapshots of a raw file on btrfs: copies that share its blocks, beside it. */
 final class SharedBlocks implements VolumeSnapshots {
-  /** Sharing takes a moment; a file system that cannot do so copies. */
-  private static final Duration LIMIT = Duration.ofMinutes(10);
-
   private static final String RAW = ".raw";
 
   private final Path file;
@@ -31,7 +29,7 @@ final class SharedBlocks implements VolumeSnapshots {
   static void copy(Path from, Path to) throws IOException, InterruptedException {
     String how = Files.getFileStore(from).type().equals("btrfs") ? "always" : "auto";
     List<String> argv = List.of("cp", "--reflink=" + how, from.toString(), to.toString());
-    Program.Result result = Program.run(argv, LIMIT);
+    Program.Result result = Program.run(argv, Program.NO_LIMIT);
     if (result.exitCode() != 0) {
       throw new IOException("'" + from + "' could not be copied: " + result.errors());
     }
@@ -40,6 +38,15 @@ final class SharedBlocks implements VolumeSnapshots {
   private Path at(String snapshot) {
     String disk = String.valueOf(file.getFileName()).replaceFirst("\\.raw$", "");
     return file.resolveSibling(SnapshotName.of(disk, snapshot) + RAW);
+  }
+
+  @Override
+  public Optional<RawImage> open(String name) throws IOException {
+    return Optional.of(image(at(name)));
+  }
+
+  static RawImage image(Path snapshot) throws IOException {
+    return new RawImage(snapshot.toString(), new DiskSize(Files.size(snapshot)), () -> {});
   }
 
   @Override
@@ -71,7 +78,9 @@ final class SharedBlocks implements VolumeSnapshots {
     Path fresh = to.resolveSibling("." + to.getFileName());
     try {
       copy(from, fresh);
+      Durable.sync(fresh);
       Files.move(fresh, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Durable.syncName(to);
     } finally {
       Files.deleteIfExists(fresh);
     }

@@ -58,7 +58,7 @@ final class Subvolume implements VolumeSnapshots {
       argv.add(argument.toString());
     }
     try {
-      String said = Programs.REAL.run(argv);
+      String said = Programs.REAL.runToEnd(argv);
     } catch (IOException failed) {
       throw String.valueOf(failed.getMessage()).startsWith("Cannot run program")
           ? new IOException("this node has no 'btrfs': install the package btrfs-progs", failed)
@@ -104,6 +104,11 @@ final class Subvolume implements VolumeSnapshots {
 
   private Path at(String snapshot) {
     return directory.resolveSibling(directory.getFileName() + SNAPSHOT + snapshot);
+  }
+
+  @Override
+  public Optional<RawImage> open(String name) throws IOException {
+    return Optional.of(SharedBlocks.image(at(name).resolve(FILE)));
   }
 
   @Override

@@ -208,7 +208,7 @@ public final class NfsStorage implements Storage {
 
   private Volume sized(String how, VolumeId volume, DiskSize size) throws IOException {
     DiskFormat format = DirectoryLayout.format(volume);
-    Programs.REAL.run(
+    Programs.REAL.runToEnd(
         List.of("qemu-img", how, "-q", "-f", format.word(), address(volume), "" + size.bytes()));
     return new Volume(volume, format, size);
   }

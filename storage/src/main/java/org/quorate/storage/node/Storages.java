@@ -119,6 +119,7 @@ public final class Storages {
   public Volume grow(VolumeId volume, DiskSize size, boolean inUse)
       throws IOException, InterruptedException {
     requireNoNeed(volume);
+    new VolumeChains(this).require(VolumeChains.Operation.RESIZE, volume);
     return storage(volume.storage()).grow(volume, size, inUse);
   }
 
@@ -303,6 +304,7 @@ public final class Storages {
   /** As {@link Storage#give}. */
   public Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
     require("reassign", disk, NO_EXEMPTION);
+    new VolumeChains(this).require(VolumeChains.Operation.REASSIGN, disk);
     return storage(disk.storage()).give(disk, to);
   }
 

@@ -9,6 +9,7 @@ import org.quorate.guest.config.Throttle;
 import org.quorate.guest.qemu.Image;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
+import org.quorate.storage.process.Program;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -131,7 +132,7 @@ public final class ChangingQemu {
   /** Makes a drive larger, its file too, and tells the guest. */
   public void size(String drive, long bytes) throws IOException, InterruptedException {
     String node = block(drive).path("inserted").path("node-name").asString("");
-    qmp.execute("block_resize", Map.of("node-name", node, "size", bytes), LIMIT);
+    qmp.execute("block_resize", Map.of("node-name", node, "size", bytes), Program.NO_LIMIT);
   }
 
   /** Pulls the cable out of a card, or plugs it in. */

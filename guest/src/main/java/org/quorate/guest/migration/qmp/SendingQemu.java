@@ -140,7 +140,12 @@ public final class SendingQemu {
   }
 
   public Transfer transfer() throws IOException, InterruptedException {
-    return transfer(qmp.execute("query-migrate", LIMIT));
+    return transfer(LIMIT);
+  }
+
+  /** The same with another limit: QEMU does not answer while it flushes disks at the end. */
+  public Transfer transfer(Duration limit) throws IOException, InterruptedException {
+    return transfer(qmp.execute("query-migrate", limit));
   }
 
   /** Reads an answer of {@code query-migrate}; numbers that are missing or wrong count as 0. */

@@ -1,0 +1,35 @@
+package org.quorate.storage.directory;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.quorate.storage.process.Whole;
+
+/** Makes a file's content, or a directory's entries, survive a power loss. */
+final class Durable {
+  private Durable() {}
+
+  static void sync(Path path) throws IOException {
+    try {
+      Whole.run(
+          () -> {
+            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+              channel.force(true);
+            }
+          });
+    } catch (IOException failed) {
+      // EINVAL: the file system has no fsync for directories (fsync(2)).
+      if (!Files.isDirectory(path)
+          || !String.valueOf(failed.getMessage()).contains("Invalid argument")) {
+        throw new IOException("cannot flush '" + path + "': " + failed.getMessage(), failed);
+      }
+    }
+  }
+
+  /** The name of a file that was created or renamed. */
+  static void syncName(Path file) throws IOException {
+    sync(file.resolveSibling(""));
+  }
+}
