@@ -234,52 +234,12 @@ public final class Pools {
       throws IOException {
     JsonNode pool = find(name);
     if (!force) {
-      requireEmpty(name, ErasurePools.is(pool));
+      new PoolContent(place, name).requireEmpty();
     }
     delete(name);
     progress.line("removed pool '" + name + "'");
     if (profileToo) {
       new ErasurePools(place).forget(pool, progress);
-    }
-  }
-
-  /** RBD lists disks in pools of copies only. */
-  private void requireEmpty(String name, boolean erasure) throws IOException {
-    if (erasure) {
-      for (JsonNode pool : place.json("df").path("pools")) {
-        long objects = pool.path("stats").path("objects").asLong(0);
-        if (pool.path("name").asString("").equals(name) && objects > 0) {
-          throw new InvalidInput(
-              "pool '" + name + "' holds data: move the disks away, or lose them with --force 1");
-        }
-      }
-    } else {
-      List<String> argv = new ArrayList<>(List.of("rbd", "--conf"));
-      argv.add(place.configFile().toString());
-      argv.addAll(List.of("--id", "admin", "--keyring", place.adminKey().toString()));
-      argv.addAll(List.of("--pool", name, "ls"));
-      List<String> images;
-      try {
-        images = place.programs().run(argv).lines().toList();
-      } catch (IOException unreadable) {
-        throw new IOException(
-            "pool '"
-                + name
-                + "' cannot be read, so nobody knows what is in it ("
-                + unreadable.getMessage()
-                + "): --force 1 removes it all the same",
-            unreadable);
-      }
-      if (!images.isEmpty()) {
-        throw new InvalidInput(
-            "pool '"
-                + name
-                + "' holds "
-                + images.size()
-                + (images.size() == 1 ? " disk, '" : " disks, among them '")
-                + images.getFirst()
-                + "': move them away, or lose them with --force 1");
-      }
     }
   }
 

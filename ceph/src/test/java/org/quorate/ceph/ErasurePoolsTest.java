@@ -48,6 +48,9 @@ class ErasurePoolsTest {
   }
 
   private String run(List<String> argv) throws IOException {
+    if (argv.getFirst().equals("rados")) {
+      return "";
+    }
     String line = String.join(" ", argv).replaceFirst(".*--connect-timeout \\d+ ", "");
     if (!line.contains("--format json")) {
       called.add(line);

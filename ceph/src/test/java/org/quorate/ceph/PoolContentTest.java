@@ -1,0 +1,63 @@
+package org.quorate.ceph;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.storage.block.Programs;
+
+/** Destroying pools of the real Ceph that suite {@code rbd} starts. */
+@EnabledIfSystemProperty(named = "quorate.test.ceph", matches = ".+")
+class PoolContentTest {
+  private static final String CONFIG = System.getProperty("quorate.test.ceph", "");
+
+  @TempDir Path etcPve;
+
+  private static String run(String line) throws IOException {
+    return Programs.REAL.run(List.of((line + " --conf " + CONFIG).split(" ", -1)));
+  }
+
+  private void destroy(String pool) throws IOException {
+    Path config = etcPve.resolve("ceph.conf");
+    new Pools(
+            new Place(
+                new NodeName("node1"), etcPve, etcPve, new ConfigOfAFile(config), Programs.REAL))
+        .destroy(pool, false, line -> {});
+  }
+
+  private void isRefused(String pool, String content) {
+    assertThatThrownBy(() -> destroy(pool))
+        .isInstanceOf(InvalidInput.class)
+        .hasMessageContaining("holds " + content);
+  }
+
+  @Test
+  void disksInNamespacesTheTrashAndDataPoolsKeepAPool() throws IOException {
+    Files.copy(Path.of(CONFIG), etcPve.resolve("ceph.conf"));
+    Files.createFile(
+        Files.createDirectory(etcPve.resolve("priv")).resolve("ceph.client.admin.keyring"));
+    for (String pool : List.of("heads", "blocks")) {
+      run("ceph osd pool create " + pool + " 8 8");
+      run("rbd pool init " + pool);
+    }
+    run("rbd namespace create heads/team");
+    run("rbd create --size 4M --data-pool blocks heads/team/vm-100-disk-0");
+    isRefused("heads", "1 disk, 'team/vm-100-disk-0'");
+    run("rbd bench --io-type write --io-total 4K heads/team/vm-100-disk-0");
+    isRefused("blocks", "data in 1 object");
+    run("rbd trash move heads/team/vm-100-disk-0");
+    isRefused("heads", "data in");
+    run("rbd trash purge heads/team");
+    destroy("blocks");
+    destroy("heads");
+    assertThat(run("ceph osd pool ls")).doesNotContain("heads", "blocks");
+  }
+}
