@@ -7,16 +7,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.storage.iscsi.IscsiUrl;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Disks that QEMU itself opens on the network, by the names that qemu-img takes, too. */
 final class NetworkDisk {
-  /** Source: QEMU's manual, "Disk image file formats", iSCSI LUNs. */
-  private static final Pattern ISCSI = Pattern.compile("iscsi://([^/%@]+)/([^/]+)/([0-9]+)");
-
-  /** The same page, Ceph RBD; no name holds a mark of this one. */
+  /**
+   * Source: QEMU's manual, "Disk image file formats", Ceph RBD; no name holds a mark of this one.
+   */
   private static final Pattern RBD =
       Pattern.compile("rbd:([^/:@]+)/(?:([^/:@]+)/)?([^/:@]+):id=([^:]+):conf=([^:]+)");
 
@@ -61,17 +61,9 @@ final class NetworkDisk {
               "path",
               nfs.group(2)));
     }
-    Matcher m = ISCSI.matcher(address);
-    if (!m.matches()) {
-      throw new InvalidInput("'" + Quoted.of(address) + "' is no disk that QEMU can open");
-    }
-    Map<String, String> layer = new LinkedHashMap<>();
-    layer.put("driver", "iscsi");
-    layer.put("transport", "tcp");
-    layer.put("portal", m.group(1));
-    layer.put("target", m.group(2));
-    layer.put("lun", m.group(3));
-    return layer;
+    return IscsiUrl.options(address)
+        .orElseThrow(
+            () -> new InvalidInput("'" + Quoted.of(address) + "' is no disk that QEMU can open"));
   }
 
   static boolean isShownAs(String address, String file) {
@@ -82,6 +74,9 @@ final class NetworkDisk {
       JsonNode node = JsonMapper.shared().readTree(file.substring(OPTIONS.length()));
       JsonNode lowest = node.has("file") ? node.path("file") : node;
       return layer(address).entrySet().stream()
+          .filter(
+              option ->
+                  !option.getKey().equals("initiator-name")) // not part of the disk's identity
           .allMatch(option -> lowest.path(option.getKey()).asString("").equals(option.getValue()));
     } catch (JacksonException cut) {
       return false; // QEMU shortens what is very long

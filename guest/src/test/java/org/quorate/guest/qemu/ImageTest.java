@@ -3,10 +3,12 @@ package org.quorate.guest.qemu;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.iscsi.IscsiUrl;
 
 /** What QEMU opens for a volume, and how it tells of it. */
 class ImageTest {
@@ -14,14 +16,16 @@ class ImageTest {
 
   @Test
   void aLunIsOpenedByQemuItself() {
-    assertThat(new Image(LUN, DiskFormat.RAW).layer(false))
-        .isEqualTo(
+    Map<String, String> options =
+        new HashMap<>(
             Map.of(
                 "driver", "iscsi",
                 "transport", "tcp",
                 "portal", "10.0.0.9:3261",
                 "target", "iqn.2026-01.example:store",
                 "lun", "1"));
+    IscsiUrl.initiatorName().ifPresent(name -> options.put("initiator-name", name));
+    assertThat(new Image(LUN, DiskFormat.RAW).layer(false)).isEqualTo(options);
     for (String broken : new String[] {"iscsi://10.0.0.9/x", "iscsi://a%b@10.0.0.9/x/1"}) {
       assertThatThrownBy(() -> new Image(broken, DiskFormat.RAW).layer(false))
           .isInstanceOf(InvalidInput.class);

@@ -5,24 +5,37 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.block.Programs;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The host's initiator, open-iscsi: its LUNs are disks of the host, fit for LVM and multipath. */
 final class HostInitiator implements Initiator {
+  private static final Logger LOG = LoggerFactory.getLogger(HostInitiator.class);
   private static final Pattern LUN = Pattern.compile(".*-lun-([0-9]+)");
 
   /** Names that a disk keeps on every host; those that tell the maker are for people. */
   private static final String SAME_EVERYWHERE = "scsi-3";
 
+  /** Status queries come every few seconds; they look for missing paths only this often. */
+  private static final Duration PATH_CHECK = Duration.ofMinutes(1);
+
+  /** When this process last looked for each target's missing paths, by {@link System#nanoTime}. */
+  private static final Map<IscsiTarget, Long> PATHS_CHECKED = new ConcurrentHashMap<>();
+
   private final Programs programs;
+  private final Sessions sessions;
   private final IscsiTarget target;
   private final Path disks;
 
@@ -31,19 +44,31 @@ final class HostInitiator implements Initiator {
    */
   HostInitiator(Programs programs, IscsiTarget target, Path disks) {
     this.programs = programs;
+    this.sessions = new Sessions(programs, target);
     this.target = target;
     this.disks = disks;
   }
 
-  /** Makes the target's disks appear, unless they are there. */
+  /** Makes the target's disks appear, by all their paths. */
   void login() throws IOException {
-    if (!devices().isEmpty()) {
-      return;
+    Long checked = PATHS_CHECKED.get(target);
+    if (devices().isEmpty()) {
+      rediscover();
+    } else if (checked == null || System.nanoTime() - checked > PATH_CHECK.toNanos()) {
+      PATHS_CHECKED.put(target, System.nanoTime());
+      sessions.login(false);
     }
-    programs.run(
-        List.of("iscsiadm", "-m", "discovery", "-t", "sendtargets", "-p", target.endpoint()));
-    programs.run(
-        List.of("iscsiadm", "-m", "node", "-T", target.name(), "-p", target.endpoint(), "--login"));
+  }
+
+  @Override
+  public void rediscover() throws IOException {
+    PATHS_CHECKED.put(target, System.nanoTime());
+    sessions.login(true);
+    rescan();
+  }
+
+  private void rescan() throws IOException {
+    sessions.rescan();
     programs.run(List.of("udevadm", "settle"));
   }
 
@@ -72,26 +97,59 @@ final class HostInitiator implements Initiator {
     login();
     SortedMap<Integer, Lun> luns = new TreeMap<>();
     for (var device : devices().entrySet()) {
-      String path = device.getValue().toString();
-      long bytes = Long.parseLong(programs.run(List.of("blockdev", "--getsize64", path)).strip());
-      luns.put(device.getKey(), new Lun(new DiskSize(bytes), id(device.getValue())));
+      luns.put(device.getKey(), lunOf(device.getValue()));
     }
     return luns;
   }
 
+  /** A multipath device keeps its size until it is told; its size is the one that guests see. */
+  private Lun lunOf(Path device) throws IOException {
+    String id = id(device);
+    long bytes = size(device);
+    Path named = disks.resolve("by-id").resolve(id);
+    if (!id.isEmpty() && Files.exists(named) && size(named) < bytes) {
+      String map = String.valueOf(named.toRealPath().getFileName());
+      try {
+        programs.run(List.of("multipathd", "resize", "map", map));
+      } catch (IOException failed) {
+        LOG.warn("cannot resize multipath device {}: {}", map, failed.getMessage());
+      }
+      bytes = size(named);
+    }
+    return new Lun(new DiskSize(bytes), id);
+  }
+
+  private long size(Path device) throws IOException {
+    return Long.parseLong(
+        programs.run(List.of("blockdev", "--getsize64", device.toString())).strip());
+  }
+
+  /** Of several paths, the link leads to one or to the multipath device; udev knows them all. */
   private String id(Path device) throws IOException {
     for (Path link : links("by-id")) {
       String name = String.valueOf(link.getFileName());
-      if (name.startsWith(SAME_EVERYWHERE) && link.toRealPath().equals(device)) {
+      if (name.startsWith(SAME_EVERYWHERE)
+          && Files.exists(link)
+          && link.toRealPath().equals(device)) {
         return name;
       }
     }
-    return "";
+    return programs
+        .run(List.of("udevadm", "info", "--query=property", "--name=" + device))
+        .lines()
+        .filter(line -> line.startsWith("ID_SERIAL="))
+        .map(line -> "scsi-" + line.substring("ID_SERIAL=".length()))
+        .filter(name -> name.startsWith(SAME_EVERYWHERE))
+        .findFirst()
+        .orElse("");
   }
 
   @Override
   public Optional<Lun> lun(int number) throws IOException {
-    return Optional.ofNullable(luns().get(number));
+    login();
+    rescan();
+    Path device = devices().get(number);
+    return device == null ? Optional.empty() : Optional.of(lunOf(device));
   }
 
   /** With several ways to it, the name is that of the device that uses them all. */

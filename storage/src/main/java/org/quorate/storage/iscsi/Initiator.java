@@ -15,6 +15,11 @@ interface Initiator {
    */
   record Lun(DiskSize size, String id) {}
 
+  /**
+   * Looks for new portals, and for new and enlarged LUNs, where the host keeps state about them.
+   */
+  default void rediscover() throws IOException {}
+
   /** The disks by their number. */
   SortedMap<Integer, Lun> luns() throws IOException;
 

@@ -136,6 +136,7 @@ public final class IscsiStorage implements Storage {
   @Override
   public List<Volume> list() throws IOException {
     List<Volume> volumes = new ArrayList<>();
+    initiator.rediscover();
     initiator
         .luns()
         .forEach(

@@ -1,6 +1,7 @@
 package org.quorate.storage.iscsi;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,7 +29,10 @@ final class QemuInitiator implements Initiator {
   public SortedMap<Integer, Lun> luns() throws IOException {
     SortedMap<Integer, Lun> luns = new TreeMap<>();
     boolean ours = false;
-    String listed = run(List.of("iscsi-ls", "--show-luns", "iscsi://" + target.portal() + "/"));
+    List<String> argv = new ArrayList<>(List.of("iscsi-ls", "--show-luns"));
+    IscsiUrl.initiatorName().ifPresent(name -> argv.add("--initiator-name=" + name));
+    argv.add("iscsi://" + target.portal() + "/");
+    String listed = run(argv);
     for (String line : Initiator.lines(listed)) {
       Matcher heading = TARGET.matcher(line);
       Matcher disk = DISK.matcher(line);
@@ -55,7 +59,7 @@ final class QemuInitiator implements Initiator {
                       "--output=json",
                       "-f",
                       "raw",
-                      address(number, ""))));
+                      IscsiUrl.forQemuImg(address(number, "")))));
       return size.find()
           ? Optional.of(new Lun(new DiskSize(Long.parseLong(size.group(1))), ""))
           : Optional.empty();

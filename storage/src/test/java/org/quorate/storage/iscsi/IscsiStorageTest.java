@@ -46,7 +46,7 @@ class IscsiStorageTest {
     return switch (argv.getFirst()) {
       case "iscsi-ls" -> LISTED;
       case "qemu-img" -> {
-        if (!what.equals(URL + "1")) {
+        if (!what.equals(IscsiUrl.forQemuImg(URL + "1"))) {
           throw new IOException(String.format(MISSING, what));
         }
         yield "{\n    \"virtual-size\": 67108864,\n    \"format\": \"raw\"\n}\n";
@@ -124,6 +124,10 @@ class IscsiStorageTest {
     Files.createDirectories(dir.resolve("by-id"));
     Programs host =
         argv -> {
+          if (argv.getLast().equals("session")
+              && Files.exists(dir.resolve("by-id/scsi-36001405ab"))) {
+            return "tcp: [1] 10.0.0.9:3260,1 " + TARGET + " (non-flash)\n";
+          }
           if (argv.contains("--login")) {
             String link = "by-path/ip-10.0.0.9:3260-iscsi-" + TARGET + "-lun-1";
             Files.createSymbolicLink(dir.resolve(link), device);
@@ -138,9 +142,38 @@ class IscsiStorageTest {
     assertThat(san.path(disk)).isEqualTo(dir.resolve("by-id/scsi-36001405ab"));
     assertThat(san.find(disk)).isPresent();
     assertThat(san.find(VolumeId.parse("san:0.0.1.scsi-3other"))).as("another disk").isEmpty();
-    assertThat(called.stream().filter(line -> line.startsWith("iscsiadm")))
+    assertThat(called.stream().filter(line -> line.contains("--login")))
+        .containsExactly("iscsiadm -m node -T " + TARGET + " -p 10.0.0.9:3260 --login");
+  }
+
+  @Test
+  void aPortalThatIsDownDoesNotKeepTheHostFromTheOthers() throws Exception {
+    String known =
+        "10.0.0.9:3260,1 %1$s\n10.0.1.9:3260,1 %1$s\n10.0.2.9:3260,2 %1$s\n10.0.3.9:3260,1 iqn.x:y\n"
+            .formatted(TARGET);
+    Programs host =
+        argv -> {
+          answer(argv);
+          if (argv.contains("10.0.0.9:3260") || argv.contains("session")) {
+            throw new IOException("iscsiadm failed");
+          }
+          return known;
+        };
+    new Sessions(host, new IscsiTarget("10.0.0.9", TARGET)).login(true);
+    assertThat(called.stream().filter(line -> line.contains("--login")))
+        .map(line -> line.replaceFirst(".* -p ", ""))
         .containsExactly(
-            "iscsiadm -m discovery -t sendtargets -p 10.0.0.9:3260",
-            "iscsiadm -m node -T " + TARGET + " -p 10.0.0.9:3260 --login");
+            "10.0.1.9:3260 --login",
+            "10.0.2.9:3260 --login --no_wait",
+            "10.0.0.9:3260 --login --no_wait");
+  }
+
+  @Test
+  void theInitiatorNameIsTheHosts(@TempDir Path dir) throws Exception {
+    Path file = dir.resolve("initiatorname.iscsi");
+    assertThat(IscsiUrl.initiatorName(file)).isEmpty();
+    Files.writeString(file, "#InitiatorName=old\nInitiatorName=iqn.2026-01.example:node1\n");
+    assertThat(IscsiUrl.initiatorName(file)).contains("iqn.2026-01.example:node1");
+    assertThat(IscsiUrl.forQemuImg("/dev/sdb")).isEqualTo("/dev/sdb");
   }
 }
