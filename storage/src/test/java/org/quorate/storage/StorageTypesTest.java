@@ -148,6 +148,25 @@ class StorageTypesTest {
   }
 
   @Test
+  void mountOptionsAreReadAsTheManualDescribesThem(@TempDir Path directory) throws Exception {
+    Path info = Files.writeString(directory.resolve("mountinfo"), "36 35 0:49 / /mnt/usb rw\n");
+    Mounts mounts = new Mounts(answering("mount", ""), info, directory, directory.resolve("run"));
+    String below = "dir: usb\n\tpath /mnt/usb/vms\n\tis_mountpoint ";
+    for (String value : List.of("/mnt/usb", "/mnt/usb/", "off", "false", "0")) {
+      mounts.require(definition(below + value + "\n"));
+    }
+    assertThatThrownBy(() -> mounts.require(definition(below + "/mnt\n")))
+        .hasMessageEndingWith("nothing is mounted at '/mnt'");
+    assertThatThrownBy(() -> mounts.require(definition(below + "yes\n")))
+        .hasMessageEndingWith("nothing is mounted at '/mnt/usb/vms'");
+    String path = "\tpath " + directory + "/m\n";
+    mounts.require(definition("cifs: office\n\tserver s\n\tshare x\n\tdomain CORP\n" + path));
+    mounts.require(definition("cephfs: files\n\tmonhost 10.0.3.1\n\tfuse yes\n" + path));
+    assertThat(called.getFirst()).contains(",domain=CORP,");
+    assertThat(called.getLast()).startsWith("mount -t fuse.ceph");
+  }
+
+  @Test
   void networkDirectoriesAreMountedOnce(@TempDir Path directory) throws Exception {
     Path info = Files.writeString(directory.resolve("mountinfo"), "");
     Path secrets = Files.createDirectories(directory.resolve("priv"));

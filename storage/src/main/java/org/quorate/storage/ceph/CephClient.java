@@ -35,7 +35,8 @@ public record CephClient(Path config, String user) {
   /**
    * Writes the storage's file when it is not as it should be.
    *
-   * @param etcPve normally {@code /etc/pve}, with keys in {@code priv/ceph/ID.keyring}
+   * @param etcPve normally {@code /etc/pve}, with keys in {@code priv/ceph/ID.keyring} or {@code
+   *     ID.secret}
    * @throws InvalidInput when nothing says where the cluster is
    */
   public static CephClient of(StorageDefinition storage, Path etcPve, Path directory)
@@ -43,6 +44,7 @@ public record CephClient(Path config, String user) {
     String user = storage.option("username").orElse("admin");
     Path secrets = etcPve.resolve("priv/ceph");
     Path keyring = secrets.resolve(storage.id() + ".keyring");
+    Path secret = secrets.resolve(storage.id() + ".secret");
     String section = "client." + user;
     Optional<String> monitors = storage.option("monhost").map(CephClient::monitors);
     Optional<CephConfig> own = read(secrets.resolve(storage.id() + ".conf"));
@@ -55,6 +57,8 @@ public record CephClient(Path config, String user) {
     }
     if (Files.exists(keyring)) {
       config = config.with(section, "keyring", keyring.toString());
+    } else if (Files.exists(secret)) {
+      config = config.with(section, "keyfile", secret.toString());
     } else if (monitors.isPresent() && own.isEmpty()) {
       config = config.withGlobal("auth_client_required", "none");
     }

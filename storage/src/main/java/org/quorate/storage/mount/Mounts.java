@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.config.CephConfig;
+import org.quorate.model.config.Flag;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.block.Programs;
 import org.quorate.storage.ceph.CephClient;
@@ -42,22 +43,21 @@ public final class Mounts {
    */
   public void require(StorageDefinition storage) throws IOException {
     List<String> source = source(storage);
-    boolean own = source.isEmpty();
-    if (own && storage.option("is_mountpoint").filter(word -> !word.matches("0|no")).isEmpty()) {
+    if (source.isEmpty()) {
+      Optional<Path> point = mountPoint(storage);
+      if (point.isPresent() && !isMounted(point.get())) {
+        throw new IOException(
+            "storage '" + storage.id() + "': nothing is mounted at '" + point.get() + "'");
+      }
       return;
     }
     Path directory = storage.directory();
-    if (!own
-        && (directory.startsWith(StorageDefinition.MOUNTS)
-            || !isMounted(directory))) { // else it may be the administrator's mount
+    if (directory.startsWith(StorageDefinition.MOUNTS)
+        || !isMounted(directory)) { // else it may be the administrator's mount
       used.add(directory);
     }
     if (isMounted(directory)) {
       return;
-    }
-    if (own) {
-      throw new IOException(
-          "storage '" + storage.id() + "': nothing is mounted at '" + directory + "'");
     }
     Files.createDirectories(directory);
     List<String> argv = new ArrayList<>(List.of("mount", "-t"));
@@ -70,6 +70,14 @@ public final class Mounts {
         throw new IOException("storage '" + storage.id() + "': " + failed.getMessage(), failed);
       }
     }
+  }
+
+  /** {@code is_mountpoint} is a boolean for the storage's own path, or a path (pvesm(1)). */
+  private static Optional<Path> mountPoint(StorageDefinition storage) {
+    return storage
+        .option("is_mountpoint")
+        .filter(value -> Flag.parse(value).orElse(true))
+        .map(value -> value.startsWith("/") ? Path.of(value).normalize() : storage.directory());
   }
 
   /**
@@ -107,12 +115,13 @@ public final class Mounts {
                     + credentials
                     + storage.option("username").map(user -> ",username=" + user).orElse("")
                 : "guest";
+        String domain = storage.option("domain").map(name -> ",domain=" + name).orElse("");
         String version = storage.option("smbversion").map(v -> ",vers=" + v).orElse("");
         // Such servers keep a writer from the bytes on which QEMU itself puts its image lock.
         String locks = ",nobrl";
         yield words(
             "cifs",
-            who + version + locks + (options.isEmpty() ? "" : "," + options),
+            who + domain + version + locks + (options.isEmpty() ? "" : "," + options),
             "//"
                 + storage.needed("server")
                 + "/"
@@ -131,7 +140,7 @@ public final class Mounts {
     Optional<String> name = storage.option("fs-name");
     String subdirectory = storage.option("subdir").orElse("/");
     List<String> options = new ArrayList<>();
-    if (storage.option("fuse").filter("1"::equals).isPresent()) {
+    if (storage.flag("fuse", false)) {
       options.add("ceph.id=" + client.user());
       options.add("ceph.conf=" + client.config());
       if (Files.exists(key)) {

@@ -48,6 +48,14 @@ class CephClientTest {
   }
 
   @Test
+  void aSecretFileIsAKeyToo() throws Exception {
+    Path secret = Files.writeString(keys.resolve("vms.secret"), "key\n");
+    CephConfig told = told("\tmonhost 10.0.3.1\n");
+    assertThat(told.global("auth_client_required")).isEmpty();
+    assertThat(told.get("client.admin", "keyfile")).contains(secret.toString());
+  }
+
+  @Test
   void theNodesOwnClusterIsDescribedInTheirSharedFile() throws Exception {
     assertThatThrownBy(() -> told(""))
         .isInstanceOf(InvalidInput.class)
