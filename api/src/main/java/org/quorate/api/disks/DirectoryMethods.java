@@ -129,7 +129,7 @@ final class DirectoryMethods implements MethodSet {
             log -> {
               UUID uuid = UUID.randomUUID();
               log.line("making a file system of type " + type + " on '" + disk.name() + "'");
-              host.run(
+              host.runToEnd(
                   type.equals("xfs")
                       ? List.of("mkfs.xfs", "-m", "uuid=" + uuid, disk.name())
                       : List.of("mkfs.ext4", "-q", "-U", uuid.toString(), disk.name()));

@@ -179,7 +179,7 @@ final class VolumeGroupMethods implements MethodSet {
               log.line("made volume group '" + name + "' of '" + disk.name() + "'");
               if (thin) {
                 // What is left lets the pool's metadata grow, and be repaired.
-                host.run(
+                host.runToEnd(
                     List.of(
                         "lvcreate",
                         "--yes",
@@ -285,8 +285,8 @@ final class VolumeGroupMethods implements MethodSet {
             call.user(),
             log -> {
               // Fails for one that is in use again.
-              host.run(List.of("lvchange", "--activate", "n", group + "/" + name));
-              host.run(List.of("lvremove", "--yes", group + "/" + name));
+              host.runToEnd(List.of("lvchange", "--activate", "n", group + "/" + name));
+              host.runToEnd(List.of("lvremove", "--yes", group + "/" + name));
               log.line("removed thin pool '" + group + "/" + name + "'");
               if (wipes) {
                 removeGroup(group, members, true);

@@ -151,7 +151,7 @@ final class ZfsMethods implements MethodSet {
             name,
             call.user(),
             log -> {
-              host.run(argv);
+              host.runToEnd(argv);
               log.line("made ZFS pool '" + name + "' of " + String.join(", ", given));
               if (wanted) {
                 storages.add("zfspool", name, where, "images,rootdir");
@@ -190,7 +190,7 @@ final class ZfsMethods implements MethodSet {
             name,
             call.user(),
             log -> {
-              host.run(List.of("zpool", "destroy", name));
+              host.runToEnd(List.of("zpool", "destroy", name));
               log.line("destroyed ZFS pool '" + name + "'");
               if (unwanted) {
                 storages.remove("zfspool", Map.of("pool", name), log);

@@ -14,6 +14,11 @@ public interface HostCommands {
    */
   String run(List<String> argv) throws IOException, InterruptedException;
 
+  /** As {@link #run}, without a time limit: for work that grows with a disk's size. */
+  default String runToEnd(List<String> argv) throws IOException, InterruptedException {
+    return run(argv);
+  }
+
   /** The same of a program whose exit code tells of something else than its own failure. */
   default String output(List<String> argv) throws IOException, InterruptedException {
     return run(argv);

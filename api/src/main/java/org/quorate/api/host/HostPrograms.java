@@ -12,7 +12,17 @@ public final class HostPrograms implements HostCommands {
 
   @Override
   public String run(List<String> argv) throws IOException, InterruptedException {
-    Program.Result result = result(argv);
+    return run(argv, LIMIT);
+  }
+
+  @Override
+  public String runToEnd(List<String> argv) throws IOException, InterruptedException {
+    return run(argv, Program.NO_LIMIT);
+  }
+
+  private static String run(List<String> argv, Duration limit)
+      throws IOException, InterruptedException {
+    Program.Result result = result(argv, limit);
     if (result.exitCode() != 0) {
       throw new IOException(
           "'" + String.join(" ", argv) + "' failed: " + result.errors().replaceAll("\\s+", " "));
@@ -22,12 +32,13 @@ public final class HostPrograms implements HostCommands {
 
   @Override
   public String output(List<String> argv) throws IOException, InterruptedException {
-    return result(argv).output();
+    return result(argv, LIMIT).output();
   }
 
-  private static Program.Result result(List<String> argv) throws IOException, InterruptedException {
+  private static Program.Result result(List<String> argv, Duration limit)
+      throws IOException, InterruptedException {
     try {
-      return Program.run(argv, LIMIT);
+      return Program.run(argv, limit);
     } catch (IOException failed) {
       throw String.valueOf(failed.getMessage()).startsWith("Cannot run program")
           ? new MissingProgram(argv.getFirst(), failed)
