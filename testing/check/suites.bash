@@ -59,7 +59,9 @@ suite_storage() {
 
 suite_kernel_storage() {
   prepare lab
-  stage "the storage contract on LVM, ZFS, NFS and CIFS" bin/test-storages org.quorate.storage.StorageContractTest
+  stage "the storage contract on LVM, ZFS, NFS and CIFS; LVM's options; iSCSI" bin/test-storages \
+    org.quorate.storage.{StorageContractTest,block.LvmStorageTest,iscsi.IscsiServerTest}
+  stage "shared LVM from two kernels" bin/test-storages --shared-lvm
   stage "SCSI reservations on an iSCSI server" bin/test-reservations
 }
 
@@ -79,6 +81,8 @@ suite_rbd() {
   prepare unit ceph
   stage "the storage contract on a real RBD pool" test_classes \
     storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/storage/src/test/with-ceph/bin/java"
+  stage "destroying real Ceph pools" test_classes \
+    ceph/src/test/java/org/quorate/ceph/PoolContentTest.java -Djvm="$PWD/storage/src/test/with-ceph/bin/java"
 }
 
 suite_ceph() {

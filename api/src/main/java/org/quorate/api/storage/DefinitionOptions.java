@@ -43,7 +43,7 @@ final class DefinitionOptions {
         .optional("format", Type.oneOf("raw", "qcow2", "subvol", "vmdk"), "Of new disks")
         .optional("fs-name", WORD, "Ceph's file system")
         .optional("fuse", Type.BOOLEAN, "Mount CephFS by FUSE")
-        .optional("is_mountpoint", LINE, "Use it only while something is mounted there")
+        .optional("is_mountpoint", LINE, "Require a mount at its path (1), or at this path")
         .optional("keyring", Type.text(16_384), "The Ceph client's key, of a cluster elsewhere")
         .optional("krbd", Type.BOOLEAN, "Map RBD volumes by the kernel")
         .optional("max-protected-backups", Type.integer(-1, 1 << 30), "How many per guest")
@@ -58,9 +58,11 @@ final class DefinitionOptions {
         .optional("pool", WORD, "Ceph's pool, or ZFS's pool or dataset")
         .optional("preallocation", Type.oneOf("off", "metadata", "falloc", "full"), "Of new files")
         .optional("prune-backups", LINE, "Which stay: keep-last=3,keep-daily=7")
-        .optional("saferemove", Type.BOOLEAN, "Zero volumes before they are freed")
-        .optional("saferemove-stepsize", Type.integer(1, 32), "MiB at once")
-        .optional("saferemove_throughput", WORD, "How fast")
+        .optional("saferemove", Type.BOOLEAN, "Type lvm only: zero volumes before they are freed")
+        .optional(
+            "saferemove-stepsize", Type.integer(1, 32), "MiB that saferemove zeroes per request")
+        .optional(
+            "saferemove_throughput", WORD, "Limit for saferemove in bytes per second, as 100M")
         .optional("server", SERVER, "The NFS or CIFS server")
         .optional("shared", Type.BOOLEAN, "Every node sees the same volumes")
         .optional("smbversion", WORD, "Of the protocol, as 3.0")
