@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -69,7 +70,7 @@ public record Retention(Map<Rule, Integer> counts) {
     boolean all = false;
     for (Map.Entry<String, String> part : PropertyString.parse(text, "").asMap().entrySet()) {
       if (part.getKey().equals(ALL)) {
-        all = part.getValue().equals("1");
+        all = Flag.isOn(part.getValue());
         continue;
       }
       Rule rule = null;

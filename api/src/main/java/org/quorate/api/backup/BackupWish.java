@@ -8,6 +8,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.storage.Retention;
 
 /**
@@ -68,7 +69,7 @@ record BackupWish(
 
   private static boolean isSet(Map<String, String> options, String key, boolean otherwise) {
     String value = options.get(key);
-    return value == null ? otherwise : value.matches("(?i)1|on|yes|true");
+    return value == null ? otherwise : Flag.isOn(value);
   }
 
   /** A job may have been written by hand. */
