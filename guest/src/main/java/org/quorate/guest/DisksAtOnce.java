@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 
 /**
  * A guest's disks as they were at one moment, whether it runs or not. While a stopped guest's are
@@ -48,6 +50,9 @@ final class DisksAtOnce implements AutoCloseable {
 
   private final List<Path> aside = new ArrayList<>();
 
+  /** The volumes that the constructor activated for a stopped guest. */
+  private final List<VolumeId> activated = new ArrayList<>();
+
   /**
    * @param still whether the guest does nothing until this is closed
    */
@@ -66,7 +71,8 @@ final class DisksAtOnce implements AutoCloseable {
           at.storages().activate(disk.volume().id());
         }
         if (guest.isEmpty()) {
-          open(disk, at.storages().path(disk.volume().id()), !disk.seen());
+          activated.add(disk.volume().id());
+          open(disk, at.storages().path(disk.volume().id()));
         }
       }
       opened = true;
@@ -95,24 +101,33 @@ final class DisksAtOnce implements AutoCloseable {
     return running;
   }
 
-  private void open(Disk disk, Path path, boolean readOnly)
-      throws IOException, InterruptedException {
-    daemon()
-        .blocks()
-        .add(
-            Map.of(
-                "driver",
-                disk.volume().format().word(),
-                "node-name",
-                disk.key(),
-                "read-only",
-                readOnly,
-                "file",
-                Map.of(
-                    "driver",
-                    Files.isRegularFile(path) ? "file" : "host_device",
-                    "filename",
-                    path.toString())));
+  private void open(Disk disk, Path path) throws IOException, InterruptedException {
+    boolean readOnly = isReadOnly(disk);
+    Map<String, Object> file =
+        Map.of(
+            "driver",
+            Files.isRegularFile(path) ? "file" : "host_device",
+            "filename",
+            path.toString());
+    Map<String, Object> node =
+        new HashMap<>(Map.of("driver", disk.volume().format().word(), "file", file));
+    if (readOnly) {
+      // Hides the bitmaps stored in the image, which can be neither updated nor removed.
+      node = new HashMap<>(Map.of("driver", "raw", "file", node));
+    }
+    node.put("node-name", disk.key());
+    node.put("read-only", readOnly);
+    daemon().blocks().add(node);
+  }
+
+  /**
+   * Whether {@link #own} is read-only and so cannot store bitmaps. A template's base always is,
+   * because linked clones may have it open.
+   */
+  boolean isReadOnly(Disk disk) throws IOException, InterruptedException {
+    return isInGuest(disk)
+        ? Moment.readOnlyNodes(guest.orElseThrow()).contains(own(disk))
+        : !disk.seen() || disk.volume().id().isBase();
   }
 
   /** The program that has the disk open. */
@@ -164,6 +179,17 @@ final class DisksAtOnce implements AutoCloseable {
    * @param marks what else belongs to it
    */
   void take(Moment.Still marks) throws IOException, InterruptedException {
+    take(marks, Map.of());
+  }
+
+  /**
+   * As {@link #take(Moment.Still)}, but preserves only the blocks that will be read.
+   *
+   * @param bitmaps by disk, the bitmap of {@link #own} that marks them; other disks are preserved
+   *     whole
+   */
+  void take(Moment.Still marks, Map<String, String> bitmaps)
+      throws IOException, InterruptedException {
     if (guest.isEmpty()) {
       marks.run();
       return;
@@ -182,13 +208,19 @@ final class DisksAtOnce implements AutoCloseable {
     if (moment == null) {
       all.run();
     } else {
-      moment.take(all);
+      moment.take(all, bitmaps);
     }
     for (Disk disk : disks) {
       if (!disk.seen()) {
-        open(disk, beside(disk), true);
+        open(disk, beside(disk));
       }
     }
+  }
+
+  /** As {@link Moment#explain}. */
+  IOException explain(IOException failure) {
+    Moment taken = moment;
+    return taken == null ? failure : taken.explain(failure);
   }
 
   private Path beside(Disk disk) throws IOException {
@@ -226,6 +258,8 @@ final class DisksAtOnce implements AutoCloseable {
       Moment taken = moment;
       if (taken != null && at.process(vmid).isPresent()) {
         taken.close();
+      } else if (taken != null) {
+        taken.abandon();
       }
     } finally {
       try {
@@ -237,6 +271,7 @@ final class DisksAtOnce implements AutoCloseable {
         for (Path old : aside) {
           Files.deleteIfExists(old);
         }
+        new ActiveVolumes(at).release(vmid, activated);
       }
     }
   }
