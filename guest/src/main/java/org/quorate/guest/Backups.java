@@ -24,6 +24,7 @@ import org.quorate.guest.blocks.PackedCopy;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.copy.DurableWrites;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.qemu.Image;
 import org.quorate.model.StorageId;
@@ -36,7 +37,9 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.Receiving;
+import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.process.Program;
+import org.quorate.storage.process.Whole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,18 +84,24 @@ public final class Backups {
     try {
       String name = new BackupName("qemu", vmid, now) + ".tar";
       try (Receiving archive = files.receive(Content.BACKUP, name);
-          FileChannel channel = FileChannel.open(archive.path(), StandardOpenOption.WRITE)) {
+          FileChannel channel =
+              FileChannel.open(archive.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
         progress.line("creating archive '" + archive.id() + "'");
         var writer = new BackupArchive.Writer(channel, now.toEpochSecond(ZoneOffset.UTC));
         writer.config(saved(config));
         save(vmid, config, wish, new Target(writer, archive.path(), files, name), progress);
-        writer.finish();
+        writer.finish(BackupVerification.reporting("computing the digest of", progress));
         archive.keep();
+        // Older backups may be pruned next, so the new name has to be durable too.
+        try (DurableWrites named =
+            DurableWrites.toNew(at.storages().path(archive.id()).toString())) {
+          named.confirm();
+        }
         progress.line("archive file size: " + (channel.size() >> 20) + " MiB");
         return archive.id();
       }
     } finally {
-      unlock(vmid);
+      Whole.run(() -> unlock(vmid));
     }
   }
 
@@ -110,6 +119,7 @@ public final class Backups {
 
   private void unlock(VmId vmid) throws IOException, InterruptedException {
     try (GuestLocks.Held held = at.lock(vmid)) {
+      new ActiveVolumes(at).release(vmid);
       VmConfig config = at.config(vmid);
       if (config.get("lock").filter(LOCK::equals).isPresent()) {
         at.store().write(vmid, config.without("lock"));
@@ -127,7 +137,7 @@ public final class Backups {
   private List<Disk> disks(VmConfig config, Progress progress) throws IOException {
     List<Disk> disks = new ArrayList<>();
     for (Drive drive : Drive.in(config.values())) {
-      if (drive.cdrom()) {
+      if (drive.cdrom() || drive.isSeed()) {
         continue;
       }
       if (drive.volume().isEmpty() || !drive.properties().flag("backup", true)) {
@@ -139,6 +149,7 @@ public final class Backups {
           at.storages()
               .find(id)
               .orElseThrow(() -> new Refused(drive.key() + ": '" + id + "' does not exist"));
+      new VolumeChains(at.storages()).require(VolumeChains.Operation.BACK_UP, id);
       progress.line("include disk '" + drive.key() + "' '" + id + "' " + volume.size());
       at.storages().activate(id);
       disks.add(new Disk(drive.key(), volume, at.storages().address(id), drive.bus().isGuests()));
@@ -166,11 +177,19 @@ public final class Backups {
         take(moment, vmid, config, disks, aside, progress);
         for (Disk disk : disks) {
           if (disk.seen()) {
-            write(blocks, moment.node(disk.key()), disk, wish, target, progress);
+            try {
+              write(blocks, moment.node(disk.key()), disk, wish, target, progress);
+            } catch (IOException failed) {
+              throw moment.explain(failed);
+            }
           } else {
             String copy = requireNonNull(aside.get(disk.key())).path().toString();
             write(daemon.blocks(), opened(daemon, disk, copy), disk, wish, target, progress);
           }
+        }
+        // A fleecing image that lost a write may have supplied wrong blocks.
+        for (Receiving file : aside.values()) {
+          file.sync();
         }
       }
     } finally {

@@ -2,31 +2,37 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
-import org.quorate.storage.DiskSize;
-import org.quorate.storage.QcowHeader;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
 
 /** Guests made from their backups. */
 public final class Restores {
+  /** Options that refer to an operation, a snapshot or saved memory, none of which is saved. */
+  private static final Set<String> NOT_RESTORED =
+      Set.of("lock", "parent", "vmstate", "runningmachine", "runningcpu");
+
   private final Workplace at;
   private final long bytesPerSecond;
 
@@ -67,14 +73,10 @@ public final class Restores {
     return VmConfig.parse(BackupArchive.config(archive));
   }
 
-  /** Refuses what {@link #restore} would refuse, without doing anything. */
+  /** Refuses what {@link #restore} would refuse, as far as that needs no reading of disks. */
   public void check(Path archive, VmId vmid, Wish wish) throws IOException {
     var readable = config(archive);
-    for (BackupArchive.Entry entry : BackupArchive.entries(archive)) {
-      if (entry.disk().isPresent()) {
-        var sane = size(archive, entry);
-      }
-    }
+    BackupVerification.requireValidDisks(archive);
     if (wish.storage().isPresent()) {
       at.storages().requireImages(wish.storage().get());
     }
@@ -93,43 +95,75 @@ public final class Restores {
     }
   }
 
-  private static DiskSize size(Path archive, BackupArchive.Entry disk) throws IOException {
-    QcowHeader header =
-        QcowHeader.parse(BackupArchive.start(archive, disk, QcowHeader.LENGTH))
-            .orElseThrow(
-                () -> new InvalidInput("'" + archive + "': '" + disk.name() + "' is no disk"));
-    header.requireAlone("'" + archive + "': '" + disk.name() + "'");
-    return new DiskSize(header.virtualBytes());
-  }
-
-  /** Makes the guest; when that fails, one that was there before is as it was. */
+  /**
+   * Verifies the archive and creates the guest. An existing guest is changed only after all new
+   * disks are durable; if the restore fails before that, it stays as it was.
+   */
   public void restore(Path archive, VmId vmid, Wish wish, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = at.lock(vmid)) {
       check(archive, vmid, wish);
-      Optional<VmConfig> before = at.store().read(vmid);
-      NewDisks allocated = before.isEmpty() ? take(vmid) : NewDisks.of(at, vmid);
-      boolean done = false;
       try {
-        Set<VolumeId> there =
-            before.map(config -> GuestDisks.owned(vmid, config)).orElseGet(Set::of);
-        VmConfig config = restored(archive, vmid, wish, there, allocated, progress);
-        List<BackupArchive.Entry> saved = BackupArchive.entries(archive);
-        Set<VolumeId> replaced = before.map(old -> replaced(saved, vmid, old)).orElseGet(Set::of);
-        for (VolumeId volume : there) { // what the backup does not have is nobody's to remove
-          boolean named = GuestDisks.references(config).contains(volume);
-          config =
-              named || replaced.contains(volume) ? config : GuestDisks.withUnused(config, volume);
-        }
-        allocated.replace(replaced);
-        allocated.name(config);
-        done = true;
+        restoreLocked(archive, vmid, wish, progress);
       } finally {
-        if (!done) {
-          allocated.undo();
-        }
+        new ActiveVolumes(at).release(vmid);
       }
-      allocated.keepAndFree(progress);
+    }
+  }
+
+  private void restoreLocked(Path archive, VmId vmid, Wish wish, Progress progress)
+      throws IOException, InterruptedException {
+    Optional<VmConfig> before = at.store().read(vmid);
+    ReplacedGuest old = new ReplacedGuest(at, vmid, before.orElseGet(VmConfig::empty));
+    NewDisks allocated = before.isEmpty() ? take(vmid) : NewDisks.of(at, vmid);
+    Set<VolumeId> replaced;
+    boolean done = false;
+    try {
+      FileVersion verified = FileVersion.of(archive);
+      progress.line("archive: " + BackupVerification.verify(archive, progress).text());
+      VmConfig config = restored(archive, vmid, wish, old.volumes(), allocated, progress);
+      replaced = old.replacedBy(BackupArchive.entries(archive), config);
+      if (!FileVersion.of(archive).equals(verified)) {
+        throw new IOException(
+            "cannot restore VM "
+                + vmid
+                + ": '"
+                + archive
+                + "' changed during the restore. Try again when nothing writes to it");
+      }
+      allocated.replace(replaced);
+      allocated.name(old.withRemainingDisks(config, replaced));
+      done = true;
+    } finally {
+      if (!done) {
+        undo(allocated);
+      }
+    }
+    allocated.keepAndFree(progress);
+    old.deleteSnapshots(replaced, progress);
+    VmConfig config = at.config(vmid);
+    if (config.isTemplate()) {
+      new Clones(at).makeTemplate(vmid, config, progress);
+    }
+  }
+
+  /** A cancelled read leaves the thread interrupted, which would also end the cleanup. */
+  private static void undo(NewDisks allocated) throws IOException {
+    boolean interrupted = Thread.interrupted();
+    try {
+      allocated.undo();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Tells whether a path still names the same, unchanged file. */
+  private record FileVersion(String key, long bytes, FileTime modified) {
+    static FileVersion of(Path file) throws IOException {
+      BasicFileAttributes is = Files.readAttributes(file, BasicFileAttributes.class);
+      return new FileVersion(String.valueOf(is.fileKey()), is.size(), is.lastModifiedTime());
     }
   }
 
@@ -139,18 +173,6 @@ public final class Restores {
     } catch (FileAlreadyExistsException meanwhile) {
       throw new Refused("VM " + vmid + " already exists: choose another number");
     }
-  }
-
-  /** The disks whose place is taken by those of the backup. */
-  private static Set<VolumeId> replaced(List<BackupArchive.Entry> saved, VmId vmid, VmConfig old) {
-    Set<VolumeId> replaced = new HashSet<>();
-    for (BackupArchive.Entry entry : saved) {
-      entry
-          .disk()
-          .flatMap(key -> GuestDisks.disk(vmid, old.values(), key))
-          .ifPresent(replaced::add);
-    }
-    return replaced;
   }
 
   private VmConfig restored(
@@ -168,30 +190,37 @@ public final class Restores {
       entry.disk().ifPresent(key -> disks.put(key, entry));
     }
     SortedMap<String, String> values = new TreeMap<>(saved.values());
-    values.remove("lock");
+    values.keySet().removeAll(NOT_RESTORED);
     values.keySet().removeIf(key -> key.startsWith("unused"));
     for (Drive drive : Drive.in(values)) {
       BackupArchive.Entry entry = disks.get(drive.key());
       Optional<VolumeId> was = drive.volume();
-      if (entry != null && was.isPresent()) {
-        StorageId storage = target(drive.key(), was.get(), wish);
-        Volume made = disk(archive, entry, drive, vmid, storage, allocated, progress);
-        values.put(drive.key(), drive.allocated(made.id(), made.size()).toString());
-      } else if (drive.isSeed()) {
+      if (drive.isSeed()) {
         StorageId storage = target(drive.key(), was.orElseThrow(), wish);
-        Volume seed = at.storages().seed(storage, vmid, DiskFormat.RAW, Drive.SEED_SIZE);
+        DiskFormat format =
+            at.storages().format(storage, DirectoryLayout.format(was.orElseThrow()));
+        Volume seed = at.storages().seed(storage, vmid, format, Drive.SEED_SIZE);
         if (!there.contains(seed.id())) {
           allocated.add(seed.id());
         }
         values.put(drive.key(), drive.allocated(seed.id(), seed.size()).toString());
+      } else if (entry != null && was.isPresent()) {
+        StorageId storage = target(drive.key(), was.get(), wish);
+        Volume made = disk(archive, entry, drive, vmid, storage, allocated, progress);
+        values.put(drive.key(), drive.allocated(made.id(), made.size()).toString());
       } else if (!drive.cdrom() && (was.isEmpty() || !there.contains(was.get()))) {
         values.remove(drive.key());
         progress.warn(drive.key() + " ('" + drive + "') is not in the backup and was left out");
       }
     }
+    Optional<String> generation = saved.get("vmgenid");
     if (wish.renewed()) {
       Clones.renew(at, values);
     }
+    // The guest's operating system learns from a new generation ID that it went back in time.
+    generation.ifPresent(
+        id ->
+            values.put("vmgenid", Flag.parse(id).orElse(true) ? UUID.randomUUID().toString() : id));
     return VmConfig.empty().withValues(values).withDescription(saved.description());
   }
 
@@ -217,7 +246,8 @@ public final class Restores {
     DiskFormat format =
         at.storages().format(storage, DirectoryLayout.format(drive.volume().orElseThrow()));
     Volume made =
-        new GuestDisks(at).allocate(storage, vmid, format, size(archive, entry), progress);
+        new GuestDisks(at)
+            .allocate(storage, vmid, format, BackupVerification.diskSize(archive, entry), progress);
     allocated.add(made.id());
     progress.line(drive.key() + ": restoring to '" + made.id() + "', " + made.size());
     String place =

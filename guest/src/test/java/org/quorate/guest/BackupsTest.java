@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.copy.FailingTargets;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -91,7 +92,7 @@ class BackupsTest {
     assertThat(Files.size(archive)).isLessThan(2 << 20);
     assertThat(Program.run(List.of("tar", "-tf", archive.toString()), Duration.ofSeconds(9)))
         .extracting(Program.Result::output)
-        .isEqualTo("qemu-server.conf\nscsi0.qcow2\nvirtio1.qcow2\n");
+        .isEqualTo("qemu-server.conf\nscsi0.qcow2\nvirtio1.qcow2\nSHA256SUMS\n");
     node.guests
         .restores()
         .restore(
@@ -189,9 +190,21 @@ class BackupsTest {
     int last = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("QFI\u00fb");
     bytes[last + 47] = 1; // the second disk's table begins within a cluster, which none does
     Files.write(archive, bytes);
+    // Repacked without digests, so that the damage is met only while the disks are written.
+    FailingTargets.run("tar", "-C", dir.toString(), "-xf", archive.toString());
+    FailingTargets.run(
+        "tar",
+        "-C",
+        dir.toString(),
+        "-cf",
+        archive.toString(),
+        "qemu-server.conf",
+        "scsi0.qcow2",
+        "virtio1.qcow2");
     assertThatThrownBy(
             () -> node.guests.restores().restore(archive, COPY, AS_IT_WAS, Progress.SILENT))
-        .hasMessageContaining("virtio1");
+        .hasMessageContaining("virtio1")
+        .hasMessageNotContaining("digest");
     assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
     for (String storage : List.of("store", "other")) {
       assertThat(dir.resolve(storage).resolve("images/900103")).doesNotExist();

@@ -3,8 +3,10 @@ package org.quorate.guest.blocks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import org.quorate.storage.process.Whole;
 
 /** Writes a disk into a file, as qcow2 whose clusters are compressed. */
 public final class PackedCopy {
@@ -53,7 +55,8 @@ public final class PackedCopy {
               "file",
               Map.of("driver", "file", "filename", file.toString())));
       blocks.run(JOB, "blockdev-create", Map.of("options", options), done -> {});
-      blocks.add(Map.of("driver", "qcow2", "node-name", TARGET, "file", PLACE));
+      Map<String, Object> target = Map.of("driver", "qcow2", "node-name", TARGET, "file", PLACE);
+      blocks.add(target);
       Map<String, Object> copy = new HashMap<>();
       copy.put("device", node);
       copy.put("target", TARGET);
@@ -61,8 +64,10 @@ public final class PackedCopy {
       copy.put("compress", !compression.isEmpty());
       copy.put("speed", bytesPerSecond);
       blocks.run(JOB, "blockdev-backup", copy, percent);
+      // Writes the qcow2 tables and reports an error, which blockdev-del would drop.
+      blocks.execute("blockdev-reopen", Map.of("options", List.of(target)));
     } finally {
-      release(blocks);
+      Whole.run(() -> release(blocks));
     }
   }
 

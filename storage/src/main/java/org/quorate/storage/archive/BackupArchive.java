@@ -5,29 +5,34 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.quorate.model.InvalidInput;
 
 /**
- * A guest's backup: a tar archive of its configuration and its disks, each disk a qcow2 file whose
- * clusters are compressed. QEMU writes and reads the disks in their place in the archive, so that
- * nothing is packed or unpacked, and tar(1) can take them out.
+ * A guest's backup: a tar archive of its configuration, its disks as qcow2 images, and their
+ * digests. QEMU writes and reads the disks in place. See docs/design/0015-backup-format.md.
+ *
+ * <p>The reading methods throw {@link InvalidInput} for a damaged archive or another kind of file.
  */
 public final class BackupArchive {
-  /** What the configuration is called in it. */
+  /** The name of the first entry, the guest's configuration. */
   public static final String CONFIG = "qemu-server.conf";
 
+  /** The name of the last entry, the digests of all others. */
+  public static final String DIGESTS = "SHA256SUMS";
+
   private static final String DISK_ENDING = ".qcow2";
-  private static final int MAX_CONFIG = 1 << 20;
-  private static final int MAX_ENTRIES = 256;
 
   /**
-   * One file of it.
+   * One file in the archive.
    *
-   * @param offset where its first byte is in the archive
+   * @param offset of its first byte in the archive
    */
   public record Entry(String name, long offset, long bytes) {
     /** The disk's option, as scsi0; empty for other files. */
@@ -38,93 +43,71 @@ public final class BackupArchive {
     }
   }
 
+  /** What is known about an archive in which no damage was found. */
+  public enum Verification {
+    /** Every entry matches its digest. */
+    VERIFIED("verified, all digests match"),
+    /** The archive predates digests: only its structure was checked. */
+    NO_DIGESTS("no digests, not verified");
+
+    private final String text;
+
+    Verification(String text) {
+      this.text = text;
+    }
+
+    /** The result as logs state it. */
+    public String text() {
+      return text;
+    }
+  }
+
   private BackupArchive() {}
 
-  /**
-   * The files of an archive in their order.
-   *
-   * @throws InvalidInput when it is none that this product wrote
-   */
+  /** The configuration and the disks, in order. Checks the structure, but reads no disk. */
   public static List<Entry> entries(Path archive) throws IOException {
-    List<Entry> entries = new ArrayList<>();
-    try (FileChannel channel = FileChannel.open(archive, StandardOpenOption.READ)) {
-      long at = 0;
-      Optional<TarHeader> header = header(channel, at, archive);
-      while (header.isPresent()) {
-        Entry entry = new Entry(header.get().name(), at + TarHeader.LENGTH, header.get().bytes());
-        if (entry.bytes() > channel.size() - entry.offset() || entries.size() == MAX_ENTRIES) {
-          throw new InvalidInput(
-              "'" + archive + "' is damaged: it ends within '" + entry.name() + "'");
-        }
-        entries.add(entry);
-        at = entry.offset() + TarHeader.padded(entry.bytes());
-        header = header(channel, at, archive);
-      }
+    try (ArchiveReader reader = ArchiveReader.open(archive)) {
+      return reader.entries();
     }
-    if (entries.isEmpty() || !entries.getFirst().name().equals(CONFIG)) {
-      throw unreadable(archive);
-    }
-    return entries;
   }
 
-  private static Optional<TarHeader> header(FileChannel channel, long at, Path archive)
-      throws IOException {
-    ByteBuffer block = ByteBuffer.allocate(TarHeader.LENGTH);
-    while (block.hasRemaining()) {
-      if (channel.read(block, at + block.position()) < 0) {
-        throw unreadable(archive);
-      }
-    }
-    boolean end = java.util.Arrays.equals(block.array(), new byte[TarHeader.LENGTH]);
-    return end
-        ? Optional.empty()
-        : Optional.of(TarHeader.parse(block.array()).orElseThrow(() -> unreadable(archive)));
-  }
-
-  private static InvalidInput unreadable(Path archive) {
-    return new InvalidInput(
-        "'"
-            + archive.getFileName()
-            + "' is not a backup that can be read here: restore those of Proxmox VE's vzdump"
-            + " (.vma) on one of its nodes");
-  }
-
-  /** The text of the guest's configuration. */
+  /** The text of the guest's configuration, checked against its digest if there is one. */
   public static byte[] config(Path archive) throws IOException {
-    Entry entry = entries(archive).getFirst();
-    if (entry.bytes() > MAX_CONFIG) {
-      throw new InvalidInput("'" + archive + "': its configuration is too long");
+    try (ArchiveReader reader = ArchiveReader.open(archive)) {
+      return reader.config();
     }
-    ByteBuffer text = ByteBuffer.allocate((int) entry.bytes());
-    try (FileChannel channel = FileChannel.open(archive, StandardOpenOption.READ)) {
-      while (text.hasRemaining() && channel.read(text, entry.offset() + text.position()) >= 0) {
-        // Until it is all there.
-      }
-    }
-    return text.array();
   }
 
   /** The first bytes of a disk. */
   public static byte[] start(Path archive, Entry disk, int length) throws IOException {
-    ByteBuffer start = ByteBuffer.allocate((int) Math.min(length, disk.bytes()));
-    try (FileChannel channel = FileChannel.open(archive, StandardOpenOption.READ)) {
-      while (start.hasRemaining() && channel.read(start, disk.offset() + start.position()) >= 0) {
-        // Until it is all there.
-      }
+    try (ArchiveReader reader = ArchiveReader.open(archive)) {
+      return reader.read(disk.offset(), Math.min(length, disk.bytes()));
     }
-    return start.array();
   }
 
-  /** Writes an archive, one file after the other. */
+  /**
+   * Reads the whole archive and compares each entry with its digest.
+   *
+   * @param percent gives the receiver of an entry's progress when reading it begins
+   */
+  public static Verification verify(Path archive, Function<Entry, IntConsumer> percent)
+      throws IOException {
+    try (ArchiveReader reader = ArchiveReader.open(archive)) {
+      return reader.verify(percent);
+    }
+  }
+
+  /** Writes an archive, one entry after the other. */
   public static final class Writer {
     private final FileChannel channel;
     private final long changedSeconds;
+    private final List<Entry> written = new ArrayList<>();
 
-    /** Where the next file's header goes; moves on with each file. */
+    /** Where the next header goes; advances with each entry. */
     private long at;
 
     /**
-     * @param channel an empty file
+     * @param channel an empty file, open for reading and writing
      */
     public Writer(FileChannel channel, long changedSeconds) {
       this.channel = channel;
@@ -132,38 +115,51 @@ public final class BackupArchive {
     }
 
     public void config(String text) throws IOException {
-      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-      write(ByteBuffer.wrap(bytes), at + TarHeader.LENGTH);
-      close(CONFIG, bytes.length);
+      add(CONFIG, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Where the next disk is to be written, up to the archive's end. */
+    /** Returns the offset at which the next disk is to be written, up to the end of the file. */
     public long begin() throws IOException {
-      long offset = at + TarHeader.LENGTH;
-      write(ByteBuffer.allocate(TarHeader.LENGTH), at);
-      return offset;
+      write(new byte[TarHeader.LENGTH], at);
+      return at + TarHeader.LENGTH;
     }
 
-    /** The disk that was begun is written. */
+    /** Completes the entry of the disk that was begun. */
     public void end(String disk) throws IOException {
       close(disk + DISK_ENDING, channel.size() - at - TarHeader.LENGTH);
     }
 
-    private void close(String name, long bytes) throws IOException {
-      write(ByteBuffer.wrap(new TarHeader(name, bytes).bytes(changedSeconds)), at);
-      at += TarHeader.LENGTH + TarHeader.padded(bytes);
-    }
-
-    /** Ends the archive; it is on the disk then. */
-    public void finish() throws IOException {
-      write(ByteBuffer.allocate(2 * TarHeader.LENGTH), at);
+    /**
+     * Reads all entries back, appends their digests and flushes the archive.
+     *
+     * @param percent as for {@link BackupArchive#verify}
+     */
+    public void finish(Function<Entry, IntConsumer> percent) throws IOException {
+      channel.force(true);
+      SequencedMap<String, String> digests = new LinkedHashMap<>();
+      for (Entry entry : written) {
+        digests.put(entry.name(), Digests.of(channel, entry, percent.apply(entry)));
+      }
+      add(DIGESTS, Digests.format(digests));
+      write(new byte[TarHeader.END_LENGTH], at);
       channel.force(true);
     }
 
-    private void write(ByteBuffer bytes, long position) throws IOException {
-      long place = position;
+    private void add(String name, byte[] content) throws IOException {
+      write(content, at + TarHeader.LENGTH);
+      close(name, content.length);
+    }
+
+    private void close(String name, long bytes) throws IOException {
+      write(new TarHeader(name, bytes, true).bytes(changedSeconds), at);
+      written.add(new Entry(name, at + TarHeader.LENGTH, bytes));
+      at += TarHeader.LENGTH + TarHeader.padded(bytes);
+    }
+
+    private void write(byte[] content, long position) throws IOException {
+      ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
-        place += channel.write(bytes, place);
+        channel.write(bytes, position + bytes.position());
       }
     }
   }

@@ -9,9 +9,20 @@ import java.util.Optional;
 /**
  * The block before a file in a tar archive (POSIX ustar). Sizes of 8 GiB and more are binary, as
  * GNU tar, BSD tar and others read and write them.
+ *
+ * @param withDigests whether the header announces that the archive contains digests
  */
-record TarHeader(String name, long bytes) {
+record TarHeader(String name, long bytes, boolean withDigests) {
   static final int LENGTH = 512;
+
+  /** Two blocks of zeros end an archive. */
+  static final int END_LENGTH = 2 * LENGTH;
+
+  /** In the field for the owner's group name, which earlier releases left empty and ignore. */
+  private static final String WITH_DIGESTS = "quorate-sha256";
+
+  private static final int GROUP_AT = 297;
+  private static final int GROUP = 32;
 
   private static final int NAME = 100;
   private static final int SIZE_AT = 124;
@@ -40,6 +51,7 @@ record TarHeader(String name, long bytes) {
     put(block, SUM_AT, " ".repeat(SUM));
     put(block, KIND_AT, "0");
     put(block, MAGIC_AT, "ustar\0" + "00");
+    put(block, GROUP_AT, withDigests ? WITH_DIGESTS : "");
     put(block, SUM_AT, String.format(Locale.ROOT, "%06o\0 ", sum(block.array())));
     return block.array();
   }
@@ -72,7 +84,9 @@ record TarHeader(String name, long bytes) {
           (block[SIZE_AT] & BINARY) == 0
               ? Long.parseLong(text(block, SIZE_AT, 12), 8)
               : ByteBuffer.wrap(block).getLong(SIZE_AT + 4);
-      return Optional.of(new TarHeader(text(block, 0, NAME), size)).filter(h -> h.bytes >= 0);
+      boolean withDigests = text(block, GROUP_AT, GROUP).equals(WITH_DIGESTS);
+      return Optional.of(new TarHeader(text(block, 0, NAME), size, withDigests))
+          .filter(h -> h.bytes >= 0);
     } catch (NumberFormatException none) {
       return Optional.empty();
     }
