@@ -2,7 +2,6 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +19,9 @@ import org.quorate.guest.qemu.UefiFirmware;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
-import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.process.Program;
 
 /**
  * What administrators write becomes what the file keeps: values checked, disks allocated, card
@@ -32,7 +29,6 @@ import org.quorate.storage.process.Program;
  */
 final class GuestEdit {
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final Duration COPY_LIMIT = Duration.ofSeconds(30);
 
   private final Workplace at;
 
@@ -119,8 +115,7 @@ final class GuestEdit {
         }
         progress.line(drive.key() + ": allocated '" + volume.id() + "', " + volume.size());
         if (drive.bus() == Drive.Bus.EFIDISK) {
-          furnishFirmware(drive, volume.id());
-          new ActiveVolumes(at).release(vmid, List.of(volume.id()));
+          furnishFirmware(drive, volume);
         }
         furnished.put(drive.key(), drive.allocated(volume.id(), volume.size()).toString());
       } else if (drive.volume().isPresent() && drive.properties().get("size").isEmpty()) {
@@ -142,28 +137,12 @@ final class GuestEdit {
   }
 
   /** Variables that the firmware can begin with; it refuses an empty chip. */
-  private void furnishFirmware(Drive drive, VolumeId volume)
+  private void furnishFirmware(Drive drive, Volume volume)
       throws IOException, InterruptedException {
     UefiFirmware firmware = UefiFirmware.of(drive);
     HostParts.require(List.of(firmware.need()));
-    at.storages().activate(volume);
-    Program.Result result =
-        Program.run(
-            List.of(
-                "qemu-img",
-                "convert",
-                "-n",
-                "-f",
-                "raw",
-                "-O",
-                DirectoryLayout.format(volume).word(),
-                firmware.variables(),
-                at.storages().address(volume)),
-            COPY_LIMIT);
-    if (result.exitCode() != 0) {
-      throw new IOException(
-          drive.key() + ": the firmware's variables cannot be written: " + result.errors().strip());
-    }
+    new DiskCopy(at)
+        .fill(drive.key(), List.of("-f", "raw", firmware.variables()), volume, Progress.SILENT);
   }
 
   /** The configuration with a value set; a disk that it replaces is kept as unused. */

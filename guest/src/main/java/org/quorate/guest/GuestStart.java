@@ -87,6 +87,7 @@ final class GuestStart {
     VmConfig config = at.config(vmid);
     Optional<VolumeId> asleep = Hibernation.of(config);
     Workplace.requireUnlocked(vmid, config, ignoreLock || asleep.isPresent());
+    Snapshots.requireNoUnfinishedRollback(vmid, config);
     requireNoTemplate(vmid, config);
     endWaiting(vmid);
     if (at.process(vmid).isPresent()) {

@@ -21,8 +21,8 @@ import org.quorate.model.config.OptionLine;
 
 /**
  * Reads the volumes and paths that the cluster's VMs and containers name. It is more lenient than
- * the parser that starts guests: a repeated option, a damaged section header or an invalid drive
- * property still protects the volume on that line.
+ * the parser that starts guests: a repeated option, a damaged section header, quotes or an invalid
+ * drive property still protects the volume on that line.
  */
 final class GuestReferences {
   private static final Pattern FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
@@ -115,7 +115,7 @@ final class GuestReferences {
     if (!DISK_KEY.matcher(option.key()).matches()) {
       return List.of();
     }
-    return Stream.of(option.value().split(","))
+    return Stream.of(option.value().replaceAll("[\"']|\\s#.*", "").split(","))
         .map(part -> part.replaceFirst("^\\s*(file|volume)\\s*=", "").strip())
         .filter(part -> part.startsWith("/") || (part.contains(":") && !part.contains("=")))
         .toList();

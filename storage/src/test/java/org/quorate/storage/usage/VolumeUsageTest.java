@@ -142,6 +142,7 @@ class VolumeUsageTest {
         "scsi0: own:99999/base-99999-disk-0.raw/100/vm-100-disk-0.raw",
         "ide2: DIR/link/images/100/vm-100-disk-0.raw,media=cdrom",
         "args: -drive file=DIR/own/images/100/vm-100-disk-0.raw,if=none",
+        "scsi0: \"twin:100/vm-100-disk-0.raw\" # data",
         "[PENDING]\nvirtio1: twin:100/vm-100-disk-0.raw",
         "[before]\nvmstate: twin:100/vm-100-disk-0.raw",
         "[bad header\nsata0: twin:100/vm-100-disk-0.raw",
