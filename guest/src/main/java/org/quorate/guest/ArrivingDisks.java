@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
@@ -180,6 +181,19 @@ final class ArrivingDisks {
         migration.vmid(), drives.stream().filter(drive -> !drive.isSeed()).toList(), address);
   }
 
+  /** The keys of the disks that were newly allocated as zeros for that migration. */
+  Set<String> zeroed(VmId vmid, MigrationId id) throws IOException {
+    Set<String> keys = new TreeSet<>();
+    Optional<Move> move = moves.read(Side.ARRIVING, vmid).filter(one -> one.id().equals(id));
+    for (Disk disk : move.map(Move::disks).orElse(List.of())) {
+      boolean seed = disk.volume().equals(disk.end());
+      if (!seed && at.storages().allocatesZeroed(disk.volume().storage())) {
+        keys.add(disk.key());
+      }
+    }
+    return keys;
+  }
+
   /** Whether disks arrive with that migration. */
   boolean has(VmId vmid, MigrationId id) throws IOException {
     return moves.read(Side.ARRIVING, vmid).filter(move -> move.id().equals(id)).isPresent();
@@ -192,9 +206,14 @@ final class ArrivingDisks {
     }
     VmConfig named = config;
     for (Drive drive : in(vmid, id, config)) {
-      named = named.with(drive.key(), drive.toString());
+      named = named.with(drive.key(), flushing(drive));
     }
     return named;
+  }
+
+  /** With cache=unsafe QEMU would ignore the flush after which the source is freed. */
+  private static String flushing(Drive drive) {
+    return drive.toString().replaceFirst("(^|,)cache=unsafe(?=,|$)", "$1cache=writeback");
   }
 
   /**
@@ -209,6 +228,9 @@ final class ArrivingDisks {
     Optional<Move> move = moves.read(Side.ARRIVING, vmid);
     for (Disk disk : move.map(Move::disks).orElse(List.of())) {
       Volume named = at.storages().renamed(disk.volume(), disk.end());
+      if (at.process(vmid).isEmpty()) {
+        DiskCopy.deactivate(at, disk.end());
+      }
       Optional<Drive> drive = config.get(disk.key()).flatMap(value -> Drive.of(disk.key(), value));
       if (drive.isPresent() && !drive.get().volume().equals(Optional.of(disk.end()))) {
         whole = whole.with(disk.key(), drive.get().allocated(disk.end(), named.size()).toString());

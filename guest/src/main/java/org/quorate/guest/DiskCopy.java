@@ -183,6 +183,9 @@ final class DiskCopy {
       throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of("-p", "-n"));
     arguments.addAll(limited(atMost));
+    if (peer.zeroed().contains(key)) {
+      arguments.add("--target-is-zero");
+    }
     arguments.addAll(image);
     String export =
         "driver=nbd,server.type=inet,server.host="

@@ -5,16 +5,20 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.copy.DurableWrites;
+import org.quorate.guest.copy.ZeroFilter;
 import org.quorate.guest.diskmove.Switchover;
 import org.quorate.guest.diskmove.Switchover.Outcome;
 import org.quorate.guest.qemu.BlockNode;
 import org.quorate.guest.qemu.Image;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -84,19 +88,23 @@ final class DiskMove {
     String own =
         blocks.top(drive.key()).orElseThrow(() -> new IOException("the VM has no " + drive.key()));
     Image image = new Image(at.storages().address(made.id()), wanted);
-    Map<String, Object> mirror = new HashMap<>();
-    mirror.put("device", own);
-    mirror.put("target", fresh);
-    mirror.put("sync", "full");
-    mirror.put("speed", bytesPerSecond);
-    mirror.put("copy-mode", "write-blocking");
-    mirror.put("on-source-error", "stop"); // it ends by giveUp alone
-    mirror.put("on-target-error", "stop");
     boolean equal = false;
     try {
       blocks.add(BlockNode.of(drive, image, fresh));
-      blocks.whileStill(() -> blocks.start(job, "blockdev-mirror", mirror));
+      ZeroFilter zeros = new ZeroFilter(blocks, job);
+      String first = at.storages().allocatesZeroed(target) ? zeros.insert(fresh) : fresh;
+      blocks.whileStill(() -> mirror(own, first, "full", bytesPerSecond));
       blocks.await(job, DiskCopy.percent(drive.key(), progress));
+      if (!first.equals(fresh)) {
+        blocks.whileStill(
+            () -> {
+              blocks.finishMirror(job);
+              zeros.finish(fresh);
+              mirror(own, fresh, "none", 0);
+              zeros.remove();
+            });
+        blocks.await(job, done -> {});
+      }
       progress.line(drive.key() + ": both volumes are alike");
       equal = true;
       return made;
@@ -105,6 +113,20 @@ final class DiskMove {
         giveUp();
       }
     }
+  }
+
+  /** Starts a mirror that passes the guest's writes on. Call while the guest is paused. */
+  private void mirror(String source, String target, String sync, long bytesPerSecond)
+      throws IOException, InterruptedException {
+    Map<String, Object> mirror = new HashMap<>();
+    mirror.put("device", source);
+    mirror.put("target", target);
+    mirror.put("sync", sync);
+    mirror.put("speed", bytesPerSecond);
+    mirror.put("copy-mode", "write-blocking");
+    mirror.put("on-source-error", "stop"); // it ends by giveUp alone
+    mirror.put("on-target-error", "stop");
+    blocks.start(job, "blockdev-mirror", mirror);
   }
 
   /** Refuses a disk whose content is another one for the guest than on its volume. */
@@ -148,7 +170,7 @@ final class DiskMove {
     switch (stage) {
       case NAME -> at.store().write(vmid, moved);
       case SWITCH -> {
-        return use();
+        return use(CopiedDisks.volume(moved, drive.key()));
       }
       case RESTORE -> at.store().conclude(vmid, stayed.run());
       case GIVE_UP -> giveUp();
@@ -158,13 +180,13 @@ final class DiskMove {
   }
 
   /** Has the guest use the new volume alone. */
-  private Outcome use() throws IOException, InterruptedException {
+  private Outcome use(VolumeId copy) throws IOException, InterruptedException {
     if (at.process(vmid).isEmpty()) {
       failed("the VM ended during the move");
       return Outcome.FAILED; // a QEMU that was killed may not have written all of the copy
     }
     String before = blocks.top(drive.key()).orElse("");
-    String error = blocks.complete(job);
+    String error = before.equals(fresh) ? blocks.complete(job) : switchOver(copy);
     if (blocks.top(drive.key()).filter(fresh::equals).isEmpty()) {
       failed(error);
       return Outcome.FAILED;
@@ -178,12 +200,47 @@ final class DiskMove {
     return Outcome.DONE;
   }
 
+  /**
+   * Completes the mirror once the copy is durable: a mirror flushes its target only when it becomes
+   * ready, and the guest's own flushes do not reach it.
+   *
+   * @return why it failed; empty when it did not
+   */
+  private String switchOver(VolumeId copy) throws IOException, InterruptedException {
+    String address = at.storages().address(copy);
+    Map<String, Object> node =
+        BlockNode.of(drive, new Image(address, DirectoryLayout.format(copy)), fresh);
+    AtomicReference<String> error = new AtomicReference<>("");
+    try (DurableWrites writes = DurableWrites.toExisting(address)) {
+      error.set(flushError(writes, node)); // most of it while the guest still runs
+      if (error.get().isEmpty()) {
+        blocks.whileStill(
+            () -> {
+              String last = flushError(writes, node);
+              error.set(last.isEmpty() ? blocks.complete(job) : last);
+            });
+      }
+    }
+    return error.get();
+  }
+
+  private String flushError(DurableWrites writes, Map<String, Object> node)
+      throws InterruptedException {
+    try {
+      writes.confirmInUse(blocks, node);
+      return "";
+    } catch (IOException failed) {
+      return String.valueOf(failed.getMessage());
+    }
+  }
+
   /** Ends the copy. */
   private void giveUp() throws IOException {
     if (at.process(vmid).isPresent()) {
       Whole.run(
           () -> {
             blocks.whileStill(() -> blocks.cancel(job));
+            new ZeroFilter(blocks, job).remove();
             blocks.remove(fresh);
           });
     }
@@ -201,7 +258,10 @@ final class DiskMove {
     Blocks blocks = at.blocks(vmid);
     Set<String> jobs = blocks.jobs();
     for (Drive drive : Drive.seen(at.config(vmid).values())) {
-      if (drive.volume().isPresent() && jobs.contains(JOB + drive.key())) {
+      // A move with a filter has no job for a moment, between its two mirrors.
+      boolean begun =
+          jobs.contains(JOB + drive.key()) || new ZeroFilter(blocks, JOB + drive.key()).isLeft();
+      if (drive.volume().isPresent() && begun) {
         String used = blocks.top(drive.key()).orElse("");
         String copy =
             blocks.nodes().stream()

@@ -137,7 +137,11 @@ final class LeavingMemory {
         return Reply.of(Answer.DONE);
       }
       disks.copy(
-          new Mirrors.Peer(to.address(), target.openDisks(migration), there.value()),
+          new Mirrors.Peer(
+              to.address(),
+              target.openDisks(migration),
+              there.value(),
+              target.zeroedDisks(migration)),
           terms.bytesPerSecond(),
           () -> !contact.isSilent(false));
       return Reply.of(Answer.DONE);

@@ -204,6 +204,11 @@ public final class LiveMigration {
     return preparation.openDisks(migration);
   }
 
+  /** As {@link org.quorate.guest.migration.nodes.Target#zeroedDisks}, on the target. */
+  public Set<String> zeroedDisks(Migration migration) throws IOException {
+    return new ArrivingDisks(at).zeroed(migration.vmid(), migration.id());
+  }
+
   /** As {@link org.quorate.guest.migration.nodes.Target#tell}, on the target. */
   public void tell(VmId vmid, MigrationId id) throws IOException {
     incoming.tell(vmid, id);

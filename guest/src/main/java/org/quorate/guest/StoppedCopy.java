@@ -45,7 +45,8 @@ record StoppedCopy(Workplace at, Cluster cluster, CopiedDisks copied, Terms term
                   .address(there)
                   .orElseThrow(() -> new Refused("the address of '" + there + "' is not known")),
               target.openDisks(migration),
-              there.value());
+              there.value(),
+              target.zeroedDisks(migration));
       for (String key : rooms.keySet()) {
         copy(config, key, peer, progress);
       }

@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.copy.ZeroFilter;
 import org.quorate.guest.files.ConfigStore;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.files.Makings;
@@ -231,6 +232,7 @@ record Workplace(
   void removeRuntimeState(VmId vmid) throws IOException, InterruptedException {
     taps.remove(vmid);
     HostParts.end(files, vmid);
+    ZeroFilter.removeFiles(blocks(vmid));
     for (String file : files.all(vmid)) {
       Files.deleteIfExists(Path.of(file));
     }

@@ -149,6 +149,11 @@ abstract class TwoNodes {
     }
 
     @Override
+    public Set<String> zeroedDisks(Migration migration) throws IOException {
+      return there.migrations().zeroedDisks(migration);
+    }
+
+    @Override
     public void tell(Migration migration) throws IOException {
       there.migrations().tell(migration.vmid(), migration.id());
     }

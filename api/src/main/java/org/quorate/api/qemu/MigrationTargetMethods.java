@@ -100,6 +100,12 @@ final class MigrationTargetMethods {
             identified().required("source", Type.NODE, "The node that the VM leaves"),
             call -> Map.of("port", migrations.openDisks(migration(call)))),
         method(
+            Verb.GET,
+            INCOMING + "/zeroed",
+            "List a VM's new disks here that read as zeros; used between nodes.",
+            identified().required("source", Type.NODE, "The node that the VM leaves"),
+            call -> Map.of("disks", List.copyOf(migrations.zeroedDisks(migration(call))))),
+        method(
             Verb.PUT,
             INCOMING,
             "Tell that the migration goes on; used between nodes.",

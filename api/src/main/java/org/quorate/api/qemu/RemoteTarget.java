@@ -151,6 +151,18 @@ final class RemoteTarget implements Target {
   }
 
   @Override
+  public Set<String> zeroedDisks(Migration migration) throws IOException {
+    Map<String, String> source = Map.of("source", migration.source().value());
+    try {
+      return ask(Verb.GET, "/zeroed", migration, source).get("disks") instanceof List<?> keys
+          ? keys.stream().map(String::valueOf).collect(Collectors.toSet())
+          : Set.of();
+    } catch (Refused unknown) {
+      return Set.of(); // an earlier release: zeros are written
+    }
+  }
+
+  @Override
   public void tell(Migration migration) throws IOException {
     var unused = ask(Verb.PUT, "", migration, Map.of());
   }

@@ -49,7 +49,7 @@ public final class Blocks {
   }
 
   /** The program's other files are called as its monitor's socket, with another ending. */
-  private Path beside(String ending) {
+  public Path beside(String ending) {
     return Path.of(socket.toString().replaceFirst("qmp$", ending));
   }
 
@@ -318,6 +318,25 @@ public final class Blocks {
           total == 0 ? 0 : (int) (job.path("current-progress").asLong(0) * PERCENT / total));
       polling.pause();
     }
+  }
+
+  /**
+   * Ends a mirror that is ready without switching to its target, which then equals the source. Call
+   * while nothing writes to the source.
+   *
+   * @throws IOException when the target does not take the last writes
+   */
+  public void finishMirror(String id) throws IOException, InterruptedException {
+    execute("block-job-cancel", Map.of("device", id, "force", false));
+    Polling polling = new Polling(SHORT_PAUSE);
+    while (!isOver(id)) {
+      String error = stoppedBy(id);
+      if (!error.isEmpty()) {
+        throw new IOException(error);
+      }
+      polling.pause();
+    }
+    dismiss(id);
   }
 
   /** Whether a job has ended, or is gone. */

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import org.quorate.guest.copy.DurableWrites;
+import org.quorate.guest.copy.ZeroFilter;
 import org.quorate.guest.qmp.QmpException;
 
 /**
@@ -30,8 +32,14 @@ public final class Mirrors {
    * Where the disks go.
    *
    * @param name in its certificate
+   * @param zeroed the keys of the drives whose volumes there are known to read as zeros
    */
-  public record Peer(String address, int port, String name) {}
+  public record Peer(String address, int port, String name, Set<String> zeroed) {
+    /** One of whose volumes nothing is known. */
+    public Peer(String address, int port, String name) {
+      this(address, port, name, Set.of());
+    }
+  }
 
   /**
    * Copies a disk and keeps the copy equal.
@@ -46,16 +54,26 @@ public final class Mirrors {
     PeerDisk copy = new PeerDisk(blocks, NODE + drive);
     copy.open(peer, drive);
     String own = Blocks.own(drive, blocks.nodes());
-    copy.copy(
+    String target =
+        peer.zeroed().contains(drive)
+            ? new ZeroFilter(blocks, JOB + drive).insert(NODE + drive)
+            : NODE + drive;
+    blocks.run(
         JOB + drive,
         "blockdev-mirror",
-        Map.of("device", own, "sync", "full", "speed", bytesPerSecond),
-        there,
-        percent);
+        Map.of("device", own, "target", target, "sync", "full", "speed", bytesPerSecond),
+        now -> {
+          if (there.getAsBoolean()) {
+            percent.accept(now);
+          } else {
+            copy.cut();
+          }
+        });
   }
 
   /**
-   * Ends the copies of a guest that stands still: both sides are equal then.
+   * Ends the copies of a guest that stands still: both sides are equal then, and the other side has
+   * confirmed that its writes are durable.
    *
    * @return false when the other side fell silent before
    */
@@ -72,9 +90,37 @@ public final class Mirrors {
           Thread.sleep(PAUSE);
         }
         blocks.dismiss(job);
+        confirm(job.substring(JOB.length()), there);
       }
     }
     return true;
+  }
+
+  /** A mirror flushes its target only once, when it becomes ready. */
+  private void confirm(String drive, BooleanSupplier there)
+      throws IOException, InterruptedException {
+    String node = NODE + drive;
+    Thread watchdog = Thread.ofVirtual().start(() -> cutWhenSilent(node, there));
+    try {
+      new ZeroFilter(blocks, JOB + drive).finish(node);
+      DurableWrites.flush(blocks, node);
+    } catch (IOException failed) {
+      throw new IOException(
+          "cannot flush " + drive + " on the target node: " + failed.getMessage(), failed);
+    } finally {
+      watchdog.interrupt();
+    }
+  }
+
+  private void cutWhenSilent(String node, BooleanSupplier there) {
+    try {
+      do {
+        Thread.sleep(PAUSE);
+      } while (there.getAsBoolean());
+      new PeerDisk(blocks, node).cut();
+    } catch (InterruptedException confirmed) {
+      // Nothing waits for the other side any more.
+    }
   }
 
   /** Ends them all, in whatever state they are; the guest's own disks are as they were. */
@@ -85,6 +131,8 @@ public final class Mirrors {
         new PeerDisk(blocks, node).cut();
         blocks.cancel(JOB + node.substring(NODE.length()));
         try {
+          new ZeroFilter(blocks, JOB + node.substring(NODE.length())).remove();
+          DurableWrites.release(blocks, node);
           blocks.remove(node);
         } catch (QmpException inUse) {
           throw new IOException("'" + node + "' is still in use: " + inUse.getMessage(), inUse);

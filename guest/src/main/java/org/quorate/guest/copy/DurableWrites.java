@@ -12,6 +12,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.files.DurableFile;
+import org.quorate.guest.qmp.QmpException;
 import org.quorate.storage.process.Whole;
 
 /**
@@ -29,7 +30,7 @@ import org.quorate.storage.process.Whole;
  *   <tr><td>qemu-img<td>new file or device<td>fsync of a descriptor opened before the writes
  *   <tr><td>qemu-img<td>existing data, RBD, libnfs, iSCSI<td>each write is synchronous
  *   <tr><td>qemu-img<td>NBD export<td>a flush request whose reply is read
- *   <tr><td>block node<td>any<td>a job that flushes the node, then that fsync
+ *   <tr><td>block node<td>any<td>a job or a reopen that flushes the node, then that fsync
  * </table>
  *
  * None of them needs O_DIRECT.
@@ -122,6 +123,25 @@ public final class DurableWrites implements AutoCloseable {
   }
 
   /**
+   * Confirms what was written so far through a block node that still has a writer. QEMU flushes a
+   * node before it reopens it, and reports a failure.
+   *
+   * @param options with which the node was added
+   */
+  public void confirmInUse(Blocks blocks, Map<String, ?> options)
+      throws IOException, InterruptedException {
+    try {
+      blocks.execute("blockdev-reopen", Map.of("options", List.of(options)));
+    } catch (QmpException refused) {
+      // A driver that cannot be reopened refuses only after the flush has succeeded.
+      if (String.valueOf(refused.getMessage()).contains("flush")) {
+        throw notDurable("'" + address + "'", refused);
+      }
+    }
+    confirm();
+  }
+
+  /**
    * Confirms what has reached this host's kernel. That is the whole proof only for a writer that
    * has no cache of its own, or whose flush was checked, as a mirror job's is.
    */
@@ -166,8 +186,7 @@ public final class DurableWrites implements AutoCloseable {
    * no command for that; a mirror job with nothing to copy flushes its target before it is ready.
    */
   public static void flush(Blocks blocks, String node) throws IOException, InterruptedException {
-    // Node names are limited to 31 characters.
-    String name = FLUSH + Integer.toHexString(node.hashCode());
+    String name = flushName(node);
     try {
       blocks.add(Map.of("driver", "null-co", "node-name", name, "size", blocks.size(node)));
       blocks.run(
@@ -176,12 +195,19 @@ public final class DurableWrites implements AutoCloseable {
           Map.of("device", name, "target", node, "sync", "none"),
           done -> {});
     } finally {
-      Whole.run(
-          () -> {
-            blocks.cancel(name + "-job");
-            blocks.remove(name);
-          });
+      Whole.run(() -> release(blocks, node));
     }
+  }
+
+  /** Ends a {@link #flush} of that node, also one that a killed daemon left. */
+  public static void release(Blocks blocks, String node) throws IOException, InterruptedException {
+    blocks.cancel(flushName(node) + "-job");
+    blocks.remove(flushName(node));
+  }
+
+  /** Node names are limited to 31 characters. */
+  private static String flushName(String node) {
+    return FLUSH + Integer.toHexString(node.hashCode());
   }
 
   private static IOException notDurable(String target, IOException cause) {

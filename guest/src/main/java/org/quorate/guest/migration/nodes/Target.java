@@ -62,6 +62,14 @@ public interface Target {
   }
 
   /**
+   * The keys of the disks from {@link #makeRoom} that are known to read as zeros, so that a copy
+   * may skip zeros.
+   */
+  default Set<String> zeroedDisks(Migration migration) throws IOException {
+    return Set.of();
+  }
+
+  /**
    * What the node lacks to run a guest of the cluster, a sentence each.
    *
    * @param running whether it needs its memory there at once
