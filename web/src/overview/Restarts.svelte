@@ -30,6 +30,12 @@
           <td class="num wide">
             {t('after {n}\u00a0s', { n: Math.round(row['runs-seconds']) })}
             {#each row.waits as wait, at (at)}<br /><span class="dim">{t('when {names} is ready (rule {rule})', { names: list(wait.after.map(sid => names.get(sid) ?? sid)), rule: wait.rule })}</span>{/each}
+            {#if row['replica-node']}
+              {@const node = row['replica-node']}
+              {@const minutes = row['replica-minutes']}
+              <br /><span class="dim">{minutes === undefined ? t('from the replica on {node}, of unknown age: later writes are lost', { node }) : t('from the replica on {node}, {minutes} min old: later writes are lost', { node, minutes })}</span>
+            {/if}
+            {#each row['newer-replicas'] ?? [] as newer (newer['replica-node'])}<br /><span class="dim">{t('a newer replica is passed over: {why}', { why: told(newer.why) })}</span>{/each}
             {#each row.refusals as why, at (at)}<br /><span class="dim">{t('not on {why}', { why: told(why) })}</span>{/each}
           </td>
           <td class="lane-cell not-phone">

@@ -10,6 +10,10 @@ export interface Restart {
   'runs-seconds': number;
   waits: { rule: string; after: string[] }[];
   refusals: string[];
+  /** Of a guest that fails over to a replica; without minutes its age is unknown. */
+  'replica-node'?: string;
+  'replica-minutes'?: number;
+  'newer-replicas'?: { 'replica-node': string; why: string }[];
 }
 
 export interface Stranded {
