@@ -57,8 +57,8 @@ public final class BesideProxmoxVe {
   private BesideProxmoxVe(PmxcfsClient client) {
     this.client = client;
     this.cluster = new BesideCluster(client);
-    HaResources resources = HaResources.of(Tree.ETC_PVE, RUN, cluster.daemon(), cluster);
-    this.files = resources.files();
+    this.files = HaFiles.besideProxmoxVe(new Tree(Tree.ETC_PVE, Tree.LIMIT));
+    HaResources resources = HaResources.of(files, RUN, cluster.daemon(), cluster);
     Evacuation evacuation = new Evacuation(files, cluster, (sid, config, target) -> List.of());
     this.table =
         new MethodTable(

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.overview.ClusterView;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.ha.files.ReplicaFiles;
+import org.quorate.ha.placement.ReplicaPlaces;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
@@ -144,6 +146,7 @@ public final class CrmCommands implements HaRequests {
     resources.refuseUnknown(target, "node");
     refuseUnlessReady(status, target);
     MigrationAnswer migration = MigrationAnswer.of(sid, target, status, resources.rules());
+    refuseUnlessReplicated(migration, how);
     if (migration.isFree()) {
       resources.edits().queue(how + " " + sid + " " + target);
     }
@@ -248,6 +251,30 @@ public final class CrmCommands implements HaRequests {
               + ", which ends by itself: order it again afterwards, see 'ha-manager why "
               + sid
               + "'");
+    }
+  }
+
+  /** A guest with replicated disks moves only to a replica, and so do those that follow it. */
+  private void refuseUnlessReplicated(MigrationAnswer migration, String how) throws IOException {
+    ReplicaPlaces replicas = new ReplicaFiles(resources.files()).read();
+    NodeName target = migration.target();
+    Optional<String> error = replicas.migrationError(migration.sid(), target);
+    for (ServiceId follower : migration.followers()) {
+      if (error.isEmpty()) {
+        error =
+            replicas
+                .migrationError(follower, target)
+                .map(
+                    why ->
+                        "a rule keeps it together with "
+                            + follower
+                            + ", which cannot follow: "
+                            + why);
+      }
+    }
+    if (error.isPresent()) {
+      throw ApiException.failed(
+          "cannot %s %s to node '%s': %s".formatted(how, migration.sid(), target, error.get()));
     }
   }
 

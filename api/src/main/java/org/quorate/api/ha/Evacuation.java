@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -75,13 +76,15 @@ public final class Evacuation {
     Map<ServiceId, ServiceConfig> services = files.resources().managed();
     LiveCluster live = new LiveCluster(cluster);
     List<Guest> left = new ArrayList<>();
+    Situation emptying = null; // read once, and only if a guest runs there
     for (Map.Entry<ServiceId, NodeName> home : new TreeMap<>(files.homes()).entrySet()) {
       if (home.getValue().equals(node)) {
         ServiceId sid = home.getKey();
         String text = files.tree().read(HaFiles.guestPath(sid, node)).orElse("");
         ServiceRecord record = status.services().get(sid);
         if (live.running(sid, node).orElseGet(() -> seemsToRun(record, text))) {
-          left.add(guest(node, sid, text, services.get(sid), record));
+          emptying = emptying == null ? emptying(node) : emptying;
+          left.add(guest(emptying, node, sid, text, services.get(sid), record));
         }
       }
     }
@@ -93,6 +96,7 @@ public final class Evacuation {
   }
 
   private Guest guest(
+      Situation emptying,
       NodeName node,
       ServiceId sid,
       String text,
@@ -113,15 +117,15 @@ public final class Evacuation {
       return new Guest(
           sid, "is locked (" + lock + "): 'qm unlock' if nothing works on it", true, true);
     }
-    String why = held(node, sid, text);
+    String why = held(emptying, node, sid, text);
     return why.isEmpty()
         ? new Guest(sid, "is about to leave", false, true)
         : new Guest(sid, why, true, true);
   }
 
   /** What keeps it from every other node; empty when one can take it. */
-  private String held(NodeName node, ServiceId sid, String text) throws IOException {
-    Situation situation = emptying(node);
+  private String held(Situation situation, NodeName node, ServiceId sid, String text)
+      throws IOException {
     SortedSet<NodeName> others = new TreeSet<>(situation.online());
     others.removeIf(other -> situation.status().node(other) == NodeState.MAINTENANCE);
     others.remove(node);
@@ -130,7 +134,9 @@ public final class Evacuation {
     }
     String first = "";
     for (NodeName other : others) {
-      List<String> found = obstacles.of(sid, text, other);
+      Optional<String> error = situation.placement().replicas().migrationError(sid, other);
+      List<String> found =
+          error.isPresent() ? List.of(error.get()) : obstacles.of(sid, text, other);
       if (found.isEmpty()) {
         return NodeSentences.mayMove(situation, sid)
             ? ""

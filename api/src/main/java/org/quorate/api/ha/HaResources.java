@@ -77,10 +77,15 @@ public final class HaResources {
    */
   public static HaResources of(
       Path etcPve, Path run, ClusterDaemon clusterFs, ClusterView cluster) {
-    Tree tree = new Tree(etcPve, Tree.LIMIT);
-    ClusterLocks locks = new ClusterLocks(new EtcPveLocks(tree, clusterFs), System::nanoTime);
-    return new HaResources(
-        new HaFiles(tree), new EditLock(locks, run.resolve(EditLock.LOCAL_FILE)), cluster);
+    return of(new HaFiles(new Tree(etcPve, Tree.LIMIT)), run, clusterFs, cluster);
+  }
+
+  /** The same on these files. */
+  public static HaResources of(
+      HaFiles files, Path run, ClusterDaemon clusterFs, ClusterView cluster) {
+    ClusterLocks locks =
+        new ClusterLocks(new EtcPveLocks(files.tree(), clusterFs), System::nanoTime);
+    return new HaResources(files, new EditLock(locks, run.resolve(EditLock.LOCAL_FILE)), cluster);
   }
 
   public HaFiles files() {

@@ -1,10 +1,12 @@
 package org.quorate.ha.crm;
 
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.ha.placement.NodeMemory;
 import org.quorate.ha.placement.ReplicaPlaces;
 import org.quorate.ha.placement.StoragePlaces;
 import org.quorate.ha.rules.Compilation;
@@ -84,7 +86,7 @@ public record PlacementReading(
   /** The rules, within which services go only where their disks are. */
   CompiledRules within(
       CompiledRules all, Map<NodeName, NodeState> nodes, Map<ServiceId, ServiceRecord> services) {
-    return storages.within(replicas.within(all, nodes, services), nodes.keySet(), services);
+    return storages.within(replicas.within(all, services), nodes.keySet(), services);
   }
 
   /** Where a master places these services: rules, groups and disks together. */
@@ -93,6 +95,12 @@ public record PlacementReading(
       Map<NodeName, NodeState> nodes,
       Map<ServiceId, ServiceRecord> services) {
     return within(compiled(configs, nodes.keySet()).compiled(), nodes, services);
+  }
+
+  /** The same with other replicas. */
+  public PlacementReading with(ReplicaPlaces other) {
+    return new PlacementReading(
+        rules, groups, digest, settings, loads, versions, other, sites, storages);
   }
 
   /** No rules, nothing measured: services are counted. */
@@ -140,6 +148,22 @@ public record PlacementReading(
           (node, load) ->
               sizes.put(node, new NodeLoad(0, load.maxCpus(), 0, load.maxMemoryBytes())));
       return new Loads(sizes, measured, maxima, taken, guests);
+    }
+
+    /** What is known of the memory of nodes and guests. */
+    public NodeMemory memory() {
+      Map<NodeName, Long> nodeBytes = new HashMap<>();
+      sizes.forEach((node, size) -> nodeBytes.put(node, size.maxMemoryBytes()));
+      Map<ServiceId, Long> guestBytes = new HashMap<>();
+      maxima.forEach((sid, most) -> guestBytes.put(sid, most.memoryBytes()));
+      Map<ServiceId, NodeName> running = new HashMap<>();
+      guests.forEach(
+          (sid, guest) -> {
+            if (guest.running()) {
+              running.put(sid, guest.node());
+            }
+          });
+      return new NodeMemory(nodeBytes, guestBytes, running);
     }
 
     public static Loads none() {

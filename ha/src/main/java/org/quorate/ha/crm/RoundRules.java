@@ -33,6 +33,9 @@ final class RoundRules {
   /** Whether groups became rules in this round. */
   private boolean migrated;
 
+  /** Compiled when an explanation first needs it in this round. */
+  private @Nullable Compilation named;
+
   RoundRules(ManagerRound round, @Nullable RuleMemory memory) {
     this.round = round;
     this.memory = memory;
@@ -52,6 +55,24 @@ final class RoundRules {
   /** The same, within which these services go only where their disks are. */
   CompiledRules withinReplicas(Map<ServiceId, ServiceRecord> services) {
     return round.reading.placement().within(compiled(), round.nodes, services);
+  }
+
+  /** The same for one service. */
+  CompiledRules withinReplicas(ServiceId sid, ServiceRecord service) {
+    return round
+        .reading
+        .placement()
+        .within(compiled().about(sid), round.nodes, Map.of(sid, service));
+  }
+
+  /** With the rules' names, for explanations. */
+  Compilation named() {
+    Compilation known = named;
+    if (known == null) {
+      known = Compilation.of(legacy().inMemory(file.rules()), Set.copyOf(round.nodes.keySet()));
+      named = known;
+    }
+    return known;
   }
 
   GroupsFile groups() {

@@ -1,14 +1,18 @@
 package org.quorate.ha.crm;
 
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.placement.NodeSelection;
 import org.quorate.ha.placement.Preference;
+import org.quorate.ha.placement.Ranking;
+import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.ha.scheduling.Occupancy;
 import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.scheduling.SchedulerSettings;
@@ -17,6 +21,7 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.replication.ReplicaState;
 
 /** The load of this round's nodes, and the choice of nodes by it. */
 final class RoundScheduling {
@@ -88,17 +93,48 @@ final class RoundScheduling {
     }
     ServiceConfig config = round.configs.get(sid);
     boolean failback = config == null || config.failback();
-    NodeSelection.Choice choice =
-        new NodeSelection(
-                round.rules.withinReplicas(Map.of(sid, service)),
-                usage(),
-                round.services,
-                round.reading.placement().sites())
-            .choose(sid, service, failback, preference);
+    NodeSelection.Choice choice = selection(sid).choose(sid, service, failback, preference);
     if (!choice.scored()) {
       round.report(HaEvent.problem("scoring_failed", "service", sid));
     }
     return choice.node();
+  }
+
+  private NodeSelection selection(ServiceId sid) {
+    PlacementReading placement = round.reading.placement();
+    return new NodeSelection(
+        round.rules.withinReplicas(sid, round.record(sid)),
+        usage(),
+        round.services,
+        placement.sites(),
+        placement.replicas());
+  }
+
+  /** Reports the replica that the service is about to be recovered from, and every newer one. */
+  void reportReplica(ServiceId sid, NodeName chosen) {
+    PlacementReading placement = round.reading.placement();
+    ReplicaPlaces replicas = placement.replicas();
+    if (replicas.replica(sid, chosen).isEmpty()) {
+      return;
+    }
+    String age = ReplicatedGuest.ageText(replicas.minutes(sid, chosen));
+    round.report(HaEvent.of("replica_chosen", "service", sid, "at", chosen, "age", age));
+    List<NodeName> newer =
+        replicas.newerThan(sid, chosen).stream().map(ReplicaState::node).toList();
+    if (newer.isEmpty()) {
+      return;
+    }
+    NodeReasons reasons =
+        new NodeReasons(round.rules.named(), placement, round.nodes, round.services);
+    ServiceRecord service = round.record(sid);
+    Ranking ranking =
+        Ranking.of(selection(sid), sid, service, true, Preference.BEST_SCORE, Set.copyOf(newer));
+    for (Ranking.Verdict verdict : ranking.verdicts()) {
+      String why = reasons.of(sid, service, verdict);
+      round.report(
+          HaEvent.of(
+              NodeReasons.REPLICA_PASSED_OVER, "service", sid, "at", verdict.node(), "why", why));
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package org.quorate.ha.crm;
 
 import java.util.List;
+import java.util.Optional;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
@@ -15,13 +16,18 @@ final class ServiceMigrations {
   }
 
   /**
-   * Queues one, unless a service that must be kept apart is in the way; those it belongs with
-   * follow. Node affinity is not asked: an administrator may move a service anywhere.
+   * Queues one, unless a service that must be kept apart is in the way or a replica is missing;
+   * those it belongs with follow. Node affinity is not asked: an administrator may move a service
+   * anywhere.
    *
    * @param line the command as it stands, or would stand, in the queue
    * @param task {@code migrate} or {@code relocate}
    */
   void queue(String line, String task, ServiceId sid, NodeName target) {
+    if (isRefused(sid, target)
+        || round.rules.together(sid).stream().anyMatch(follower -> isRefused(follower, target))) {
+      return;
+    }
     for (ServiceId other : round.rules.apart(sid)) {
       ServiceRecord blocker = round.services.get(other);
       if (blocker != null && blocks(blocker, target)) {
@@ -62,6 +68,33 @@ final class ServiceMigrations {
         round.put(other, follower.withCommand(List.of(task, target.value())));
       }
     }
+  }
+
+  /** Whether the guest's replicas rule the migration out; that is reported. */
+  boolean isRefused(ServiceId sid, NodeName target) {
+    Optional<String> error =
+        round.services.containsKey(sid)
+            ? round.reading.placement().replicas().migrationError(sid, target)
+            : Optional.empty();
+    error.ifPresent(
+        why ->
+            round.report(
+                HaEvent.problem("migration_refused", "service", sid, "to", target, "why", why)));
+    return error.isPresent();
+  }
+
+  /** Reports why a replicated guest stays on a node that is being evacuated. */
+  void reportStaying(ServiceId sid) {
+    round
+        .reading
+        .placement()
+        .replicas()
+        .guest(sid)
+        .map(
+            guest ->
+                guest.migrationObstacle().orElse("no eligible node has a replica of its disks"))
+        .ifPresent(
+            why -> round.report(HaEvent.problem("evacuation_blocked", "service", sid, "why", why)));
   }
 
   /** One that is just leaving the target does not, nor one that is arriving from elsewhere. */

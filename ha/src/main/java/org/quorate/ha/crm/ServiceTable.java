@@ -76,10 +76,12 @@ final class ServiceTable {
 
   private final ManagerRound round;
   private final NodeTable nodes;
+  private final ServiceMigrations migrations;
 
   ServiceTable(ManagerRound round, NodeTable nodes) {
     this.round = round;
     this.nodes = nodes;
+    this.migrations = new ServiceMigrations(round);
   }
 
   void step(ServiceId sid) {
@@ -152,7 +154,9 @@ final class ServiceTable {
       round.change(sid, ServiceState.STARTED, current, null, null);
       return;
     }
-    NodeName best = round.scheduling.choose(sid, Preference.BEST_SCORE).orElse(null);
+    boolean replicated = round.reading.placement().replicas().guest(sid).isPresent();
+    NodeName best =
+        round.scheduling.choose(sid, Preference.BEST_SCORE).orElse(replicated ? current : null);
     boolean moved = !current.equals(best);
     round.report(
         best == null
@@ -256,6 +260,9 @@ final class ServiceTable {
       round.report(
           HaEvent.of(
               "command_ignored", "reason", "already_on_target", "service", sid, "cmd", task));
+      return false;
+    }
+    if (migrations.isRefused(sid, target)) {
       return false;
     }
     if (service.state() == ServiceState.STARTED) {
@@ -409,6 +416,9 @@ final class ServiceTable {
       }
       return;
     }
+    if (chosen.isEmpty() && round.node(current) == NodeState.MAINTENANCE) {
+      migrations.reportStaying(sid);
+    }
     if (preference == Preference.TRY_NEXT && chosen.isEmpty()) {
       round.report(
           HaEvent.problem(
@@ -440,6 +450,7 @@ final class ServiceTable {
     }
     NodeName to = found.get();
     round.report(HaEvent.of("recovery", "service", sid, "from", service.node(), "to", to));
+    round.scheduling.reportReplica(sid, to);
     round.commands.add(new CrmCommand.MoveConfig(sid, config.home(), to));
     round.configs.put(sid, config.withHome(to));
     round.put(sid, service.withNode(to));

@@ -27,11 +27,14 @@ import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.NodeLoads;
 import org.quorate.ha.files.PlacementFiles;
+import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.files.Resources;
 import org.quorate.ha.files.StorageAbsences;
+import org.quorate.ha.placement.ReplicaPlaces;
 import org.quorate.ha.round.CrmLocks;
 import org.quorate.ha.round.LeaseRules;
 import org.quorate.ha.round.StatusRewriting;
+import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
@@ -61,6 +64,7 @@ final class CrmRounds implements Rounds.Round {
 
   private final StatusRewriting<ManagerStatus> rewriting = new StatusRewriting<>();
   private final PlacementFiles placementFiles;
+  private final ReplicaFiles replicaFiles;
   private final NodeLoads loads;
   private final CrmLocks locks;
 
@@ -84,6 +88,7 @@ final class CrmRounds implements Rounds.Round {
     this.settings = settings;
     this.locks = new CrmLocks(node.self());
     this.placementFiles = new PlacementFiles(node.files());
+    this.replicaFiles = new ReplicaFiles(node.files());
     this.loads = new NodeLoads(node.files(), node.cluster()::published);
   }
 
@@ -260,13 +265,27 @@ final class CrmRounds implements Rounds.Round {
                         (settings == null ? SchedulerSettings.DEFAULTS : settings).effectiveMode(),
                         names(nodes)),
                     placementFiles.hasGroups() ? versions(nodes) : Map.of(),
-                    StorageAbsences.shown(names(nodes), node.cluster()::published)));
+                    StorageAbsences.shown(names(nodes), node.cluster()::published),
+                    replicas(nodes)));
     if (placement == null) {
       return PlacementReading.none();
     }
     placement.rules().problems().forEach(problem -> once.warn(problem));
     placement.groups().problems().forEach(problem -> once.warn(problem));
     return placement;
+  }
+
+  /**
+   * A failover is decided on a fresh reading of the lost node's guests, and with the nodes' memory
+   * in every scheduler mode.
+   */
+  private ReplicaPlaces replicas(List<NodeReading> nodes) throws IOException {
+    List<NodeReading> down = nodes.stream().filter(other -> !other.up()).toList();
+    down.forEach(lost -> replicaFiles.reread(lost.name()));
+    ReplicaPlaces replicas = replicaFiles.read();
+    return down.isEmpty() || replicas.guests().isEmpty()
+        ? replicas
+        : replicas.with(loads.read(SchedulerMode.STATIC, names(nodes)).memory());
   }
 
   private static List<NodeName> names(List<NodeReading> nodes) {
@@ -332,6 +351,7 @@ final class CrmRounds implements Rounds.Round {
   /** A file changed. */
   void changed(String path) {
     loads.changed(path);
+    replicaFiles.changed(path);
   }
 
   /** Whether a change of this file may matter to the CRM. */

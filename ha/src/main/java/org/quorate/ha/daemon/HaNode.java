@@ -67,7 +67,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
       StorageRounds.Look storages) {
     this.settings = settings;
     this.tree = tree;
-    HaFiles files = new HaFiles(tree);
+    HaFiles files = Host.of(settings).files(tree);
     ClusterLocks locks = new ClusterLocks(lockStore, () -> monotonicMs() * 1_000_000);
     this.node =
         new Node(

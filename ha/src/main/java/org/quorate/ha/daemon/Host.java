@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
 
 /** Whose daemons the HA manager works with on its host: Quorate's own, or Proxmox VE's. */
 interface Host {
+  /** The HA manager's files in that tree. */
+  HaFiles files(Tree tree);
+
   /** Membership, status values and changes. */
   ClusterDaemon cluster();
 
@@ -66,6 +69,11 @@ interface Host {
 
   /** All daemons are Quorate's. */
   record Quorate(HaSettings settings) implements Host {
+    @Override
+    public HaFiles files(Tree tree) {
+      return new HaFiles(tree);
+    }
+
     @Override
     public ClusterDaemon cluster() {
       return new ClusterFsClient(settings.clusterFsSocket(), ClusterFsClient.LIMIT);
@@ -108,6 +116,11 @@ interface Host {
     private static final Duration AGENT_MARGIN = Duration.ofSeconds(10);
 
     @Override
+    public HaFiles files(Tree tree) {
+      return HaFiles.besideProxmoxVe(tree);
+    }
+
+    @Override
     public ClusterDaemon cluster() {
       PmxcfsClient client =
           new PmxcfsClient(
@@ -138,7 +151,7 @@ interface Host {
           new HostGuests.Places(PROGRAMS, settings.guestRun(), CONTAINERS, settings.run()),
           self,
           id,
-          new HaFiles(tree),
+          files(tree),
           new EditLock(
               new ClusterLocks(locks, () -> SystemCalls.bootMs() * 1_000_000),
               settings.run().resolve(EditLock.LOCAL_FILE)),

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
+import org.quorate.ha.crm.NodeReasons;
 import org.quorate.model.ServiceId;
 
 /** Events that tell why a service is where it is, or why it is not, as sentences. */
@@ -57,6 +58,11 @@ public final class EventSentences {
               + f.get("imbalance_after")
               + " after)";
       case "recovery" -> "recovered from " + f.get("from") + " to " + f.get("to");
+      case "replica_chosen" -> "failed over to its replica on " + f.get("at") + ", " + f.get("age");
+      case NodeReasons.REPLICA_PASSED_OVER ->
+          shortened(
+              "the newer replica on %1$s was passed over: %1$s %2$s"
+                  .formatted(f.get("at"), f.get("why")));
       case "maintenance_return" ->
           "returned to " + f.getOrDefault("to", "its node") + " after its maintenance";
       case "motion_follower" -> "followed " + f.get("leader") + " to " + f.get("to");

@@ -63,6 +63,9 @@ public final class Why {
   private final List<String> waitsFor = new ArrayList<>();
   private final List<String> next = new ArrayList<>();
 
+  /** The guest has replicated disks and no usable replica; set before its state is explained. */
+  private boolean cannotFailOver;
+
   private Why(Situation situation, ServiceId sid, Facts facts) {
     this.situation = situation;
     this.sid = sid;
@@ -98,8 +101,14 @@ public final class Why {
     } else {
       Ranking ranking = NodeSentences.ranking(situation, sid, record);
       nodes = NodeSentences.of(situation, sid, record, ranking);
+      Optional<FailoverSentences> failover = FailoverSentences.of(situation, sid, record);
+      if (failover.isPresent() && !situation.online().contains(record.node())) {
+        nodes = failover.get().nodes();
+      }
+      cannotFailOver = failover.filter(known -> known.chosen().isEmpty()).isPresent();
       locked(record);
       state(config, record, ranking);
+      failover.ifPresent(known -> replicas(known, record));
       queued(record);
     }
     return explained(
@@ -184,7 +193,13 @@ public final class Why {
         fenced(node);
       }
       case RECOVERY -> {
-        because.add("its node " + node + " is off, and it is free to be started elsewhere");
+        because.add(
+            situation.online().contains(node)
+                    && situation.placement().replicas().guest(sid).isPresent()
+                ? "its node " + node + " was lost and is back"
+                : cannotFailOver
+                    ? "its node " + node + " is off, and no other node can start it from a replica"
+                    : "its node " + node + " is off, and it is free to be started elsewhere");
         recovery(ranking);
       }
       case FREEZE -> {
@@ -204,6 +219,16 @@ public final class Why {
                 + " --state disabled', then '--state started'");
       }
     }
+  }
+
+  private void replicas(FailoverSentences failover, ServiceRecord record) {
+    if (situation.online().contains(record.node())) {
+      failover
+          .guest()
+          .migrationObstacle()
+          .ifPresent(why -> because.add("it cannot migrate: " + why));
+    }
+    next.addAll(failover.sentences());
   }
 
   /** Work on a locked guest is left to whoever locked it. */
@@ -354,6 +379,10 @@ public final class Why {
             : promise.isPresent()
                 ? "the lease of " + node + " to run out, after which it has stopped by itself"
                 : "the lock of " + node + " to run out, as it has no fence device");
+    if (cannotFailOver) {
+      next.add("it is started again when " + node + " is back");
+      return;
+    }
     long most = promise.isPresent() ? promise.getAsLong() / 1_000 : LOCK_SECONDS;
     Long since = facts.lostForSeconds().get(node);
     long left = since == null ? most : Math.max(0, most - since);

@@ -55,6 +55,7 @@ public final class HaFiles {
   private record ResourcesText(String text, Map<ServiceId, NodeName> homes, String held) {}
 
   private final Tree tree;
+  private final boolean besideProxmoxVe;
   private final ParsedOnce<String, ManagerStatus> managerStatus = new ParsedOnce<>();
   private final ParsedOnce<ResourcesText, Resources> resources = new ParsedOnce<>();
   private final ParsedOnce<String, ProbesFile> probes = new ParsedOnce<>();
@@ -62,7 +63,21 @@ public final class HaFiles {
       new ConcurrentHashMap<>();
 
   public HaFiles(Tree tree) {
+    this(tree, false);
+  }
+
+  private HaFiles(Tree tree, boolean besideProxmoxVe) {
     this.tree = tree;
+    this.besideProxmoxVe = besideProxmoxVe;
+  }
+
+  /** Of a host that keeps Proxmox VE, which replicates guests and publishes no replicas. */
+  public static HaFiles besideProxmoxVe(Tree tree) {
+    return new HaFiles(tree, true);
+  }
+
+  boolean isBesideProxmoxVe() {
+    return besideProxmoxVe;
   }
 
   public Tree tree() {

@@ -2,10 +2,10 @@ package org.quorate.ha.files;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.quorate.ha.crm.PlacementReading;
+import org.quorate.ha.placement.ReplicaPlaces;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.SchedulerSettings;
@@ -44,6 +44,18 @@ public final class PlacementFiles {
       Map<NodeName, String> versions,
       Map<NodeName, StorageAbsences> away)
       throws IOException {
+    return read(
+        settings, loads, versions, away, new ReplicaFiles(files).read().with(loads.memory()));
+  }
+
+  /** The same, for a caller that keeps its own {@link ReplicaFiles}. */
+  public PlacementReading read(
+      SchedulerSettings settings,
+      PlacementReading.Loads loads,
+      Map<NodeName, String> versions,
+      Map<NodeName, StorageAbsences> away,
+      ReplicaPlaces replicas)
+      throws IOException {
     String rules = tree.read(RULES).orElse("");
     String groups = tree.read(GROUPS).orElse("");
     String resources = tree.read(HaFiles.RESOURCES).orElse("");
@@ -55,7 +67,7 @@ public final class PlacementFiles {
         settings,
         loads,
         versions,
-        new ReplicaFiles(tree).read(resources, Instant.now().getEpochSecond()),
+        replicas,
         sites(),
         new StorageFiles(files).read(resources, away));
   }

@@ -1,72 +1,237 @@
 package org.quorate.ha.files;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ha.placement.NodeMemory;
 import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.ReplicatedGuest;
+import org.quorate.ha.situation.GuestText;
+import org.quorate.ha.situation.Situation;
+import org.quorate.ha.situation.StorageText;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.replication.GuestReplicas;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.model.replication.ReplicaLookup;
 import org.quorate.model.replication.ReplicaTimes;
 import org.quorate.model.replication.ReplicationJob;
 
-/** What nodes told of their guests' replicas, those that are lost included. */
-final class ReplicaFiles {
+/**
+ * Asks {@link ReplicaLookup} about the HA guests. An instance keeps each answer until {@link
+ * #changed} names a file that it came from, so that a round does not read two files for each guest.
+ */
+public final class ReplicaFiles {
   private static final String MAX_AGE = "max-replica-age";
+  private static final String STORAGES = "storage.cfg";
 
-  private final Tree tree;
+  /** The files that an answer about one guest comes from. */
+  private static final Pattern SOURCES =
+      Pattern.compile("replicas/[0-9]+|nodes/[^/]+/(replicas|.*\\.conf)");
 
-  ReplicaFiles(Tree tree) {
-    this.tree = tree;
-  }
+  /** The files that concern every guest. */
+  private record Texts(String jobs, String storages, String resources) {}
 
   /**
-   * Reads them.
+   * What those files say.
    *
-   * @param resources the text of {@code ha/resources.cfg}
+   * @param maxMinutes of each HA guest that has a job
    */
-  ReplicaPlaces read(String resources, long nowSeconds) throws IOException {
-    String jobs = tree.read(ReplicationJob.FILE).orElse("");
+  private record Settings(
+      Texts texts,
+      ReplicaLookup lookup,
+      Map<String, Situation.Storage> storages,
+      Map<ServiceId, Integer> maxMinutes) {}
+
+  private final HaFiles files;
+
+  /** Replaced when one of its files differs; null before the first reading. */
+  private @Nullable Settings settings;
+
+  /** The last answers, also of guests that need no replica; emptied with new settings. */
+  private final Map<ServiceId, ReplicatedGuest> answers = new HashMap<>();
+
+  /** The files read in this reading; emptied at its start. */
+  private final Map<String, Optional<String>> texts = new HashMap<>();
+
+  /** Paths that changed since the last reading; any thread adds, the next reading takes all. */
+  private final Set<String> changed = ConcurrentHashMap.newKeySet();
+
+  public ReplicaFiles(HaFiles files) {
+    this.files = files;
+  }
+
+  /** A file changed; any file, if the path is empty. From any thread. */
+  public void changed(String path) {
+    if (path.isEmpty() || SOURCES.matcher(path).matches()) {
+      changed.add(path);
+    }
+  }
+
+  /** The next reading does not rely on earlier answers about the guests of this node. */
+  public void reread(NodeName owner) {
+    changed(ReplicaTimes.path(owner));
+  }
+
+  /** Reads only {@code replication.cfg} if there are no jobs. From one thread at a time. */
+  public ReplicaPlaces read() throws IOException {
+    forgetChanged();
+    texts.clear();
+    String jobs = files.isBesideProxmoxVe() ? "" : text(ReplicationJob.FILE).orElse("");
     if (jobs.isBlank()) {
       return ReplicaPlaces.NONE;
     }
-    Map<String, SortedMap<NodeName, Long>> replicas = replicas(jobs);
-    Map<ServiceId, ReplicaPlaces.Guest> guests = new HashMap<>();
-    for (Section section : SectionConfig.parse(resources).sections()) {
-      SortedMap<NodeName, Long> moments = replicas.get(section.id());
-      if (section.type().equals("vm") && moments != null) {
-        String age = section.get(MAX_AGE).filter(text -> text.matches("[0-9]{1,7}")).orElse("0");
-        guests.put(
-            new ServiceId("vm", section.id()),
-            new ReplicaPlaces.Guest(moments, Integer.parseInt(age)));
+    Settings now =
+        settings(new Texts(jobs, text(STORAGES).orElse(""), text(HaFiles.RESOURCES).orElse("")));
+    Map<ServiceId, ReplicatedGuest> guests = new HashMap<>();
+    Map<NodeName, Boolean> foreign = new HashMap<>();
+    Map<ServiceId, NodeName> homes = now.maxMinutes().isEmpty() ? Map.of() : files.homes();
+    for (Map.Entry<ServiceId, Integer> service : now.maxMinutes().entrySet()) {
+      ServiceId sid = service.getKey();
+      NodeName owner = homes.get(sid);
+      Optional<ReplicatedGuest> guest =
+          owner == null ? Optional.empty() : guest(now, sid, owner, service.getValue());
+      if (guest.isEmpty()) {
+        guests.put(sid, staying(now, sid, owner));
+      } else if (guest.get().replicas().needsReplica()
+          && !isReplicatedByProxmoxVe(guest.get(), foreign)) {
+        guests.put(sid, guest.get());
       }
     }
-    return new ReplicaPlaces(guests, nowSeconds);
+    return new ReplicaPlaces(guests, Instant.now().getEpochSecond(), NodeMemory.UNKNOWN);
   }
 
-  /** By the guest's number, the nodes that have a replica of it, each with its moment. */
-  private Map<String, SortedMap<NodeName, Long>> replicas(String jobs) throws IOException {
-    Map<String, String> targets = new HashMap<>();
-    for (Section job : SectionConfig.parse(jobs).sections()) {
-      job.get("target").ifPresent(target -> targets.put(job.id(), target));
+  private void forgetChanged() {
+    Set<String> paths = Set.copyOf(changed);
+    changed.removeAll(paths);
+    if (!paths.isEmpty()) {
+      answers
+          .values()
+          .removeIf(
+              guest ->
+                  paths.contains("")
+                      || paths.contains(HaFiles.guestPath(guest.sid(), guest.owner()))
+                      || paths.contains(ReplicaCatalog.path(VmId.parse(guest.sid().name())))
+                      || paths.contains(ReplicaTimes.path(guest.owner())));
     }
-    Map<String, SortedMap<NodeName, Long>> replicas = new HashMap<>();
-    for (String name : tree.list("nodes")) {
-      if (NodeName.of(name).isPresent()) {
-        String told = tree.read(ReplicaTimes.path(new NodeName(name))).orElse("");
-        for (ReplicaTimes.Replica replica : ReplicaTimes.parse(told)) {
-          // A node that the guest left still tells where its copies went then.
-          if (replica.node().value().equals(targets.get(replica.job()))) {
-            replicas
-                .computeIfAbsent(replica.guest().toString(), guest -> new TreeMap<>())
-                .merge(replica.node(), replica.seconds(), Math::max);
-          }
+  }
+
+  private Optional<String> text(String path) throws IOException {
+    Optional<String> text = texts.containsKey(path) ? texts.get(path) : files.tree().read(path);
+    texts.put(path, text);
+    return text;
+  }
+
+  private Settings settings(Texts read) throws IOException {
+    Settings last = settings;
+    if (last != null && last.texts().equals(read)) {
+      return last;
+    }
+    ReplicaLookup lookup = new ReplicaLookup(this::text);
+    Map<ServiceId, Integer> maxMinutes = new HashMap<>();
+    for (Section section : SectionConfig.parse(read.resources()).sections()) {
+      if (section.type().equals("vm")
+          && section.id().matches("[1-9][0-9]{2,8}")
+          && !lookup.jobs(VmId.parse(section.id())).isEmpty()) {
+        String age = section.get(MAX_AGE).filter(text -> text.matches("[0-9]{1,7}")).orElse("0");
+        maxMinutes.put(new ServiceId("vm", section.id()), Integer.parseInt(age));
+      }
+    }
+    Settings now = new Settings(read, lookup, StorageText.parse(read.storages()), maxMinutes);
+    answers.clear();
+    settings = now;
+    return now;
+  }
+
+  /** Empty if its configuration has just left that node. */
+  private Optional<ReplicatedGuest> guest(
+      Settings now, ServiceId sid, NodeName owner, int maxMinutes) throws IOException {
+    ReplicatedGuest known = answers.get(sid);
+    if (known != null && known.owner().equals(owner)) {
+      return Optional.of(known);
+    }
+    answers.remove(sid);
+    VmId vmid = VmId.parse(sid.name());
+    GuestReplicas replicas = now.lookup().of(vmid, owner).orElse(null);
+    if (replicas == null) {
+      return Optional.empty();
+    }
+    String config = text(HaFiles.guestPath(sid, owner)).orElse("");
+    ReplicatedGuest guest =
+        new ReplicatedGuest(
+            sid,
+            replicas,
+            maxMinutes,
+            jobs(now.lookup().jobs(vmid), owner),
+            missingStorages(config, replicas.replicas().keySet(), now.storages()));
+    answers.put(sid, guest);
+    return Optional.of(guest);
+  }
+
+  /** A guest whose configuration moved during the reading goes nowhere until the next one. */
+  private static ReplicatedGuest staying(Settings now, ServiceId sid, @Nullable NodeName listed) {
+    NodeName owner =
+        listed != null ? listed : now.lookup().jobs(VmId.parse(sid.name())).getFirst().target();
+    GuestReplicas none = new GuestReplicas(owner, now.lookup().disks(""), new TreeMap<>());
+    return new ReplicatedGuest(sid, none, 0, Map.of(), Map.of());
+  }
+
+  /** A job whose target is the guest's node is about to be reversed. */
+  private static Map<NodeName, String> jobs(List<ReplicationJob> jobs, NodeName owner) {
+    Map<NodeName, String> byNode = new HashMap<>();
+    for (ReplicationJob job : jobs) {
+      (job.target().equals(owner) ? job.source() : Optional.of(job.target()))
+          .filter(node -> !node.equals(owner))
+          .ifPresent(node -> byNode.putIfAbsent(node, job.id()));
+    }
+    return byNode;
+  }
+
+  private static Map<NodeName, String> missingStorages(
+      String config, Set<NodeName> nodes, Map<String, Situation.Storage> storages) {
+    Map<NodeName, String> missing = new HashMap<>();
+    for (Situation.Disk disk : GuestText.disks(GuestConfig.parse(config))) {
+      Situation.Storage storage = storages.get(disk.storage());
+      for (NodeName node : nodes) {
+        if (storage != null && !storage.isOn(node)) {
+          missing.putIfAbsent(node, disk.storage());
         }
       }
     }
-    return replicas;
+    return missing;
+  }
+
+  /**
+   * Proxmox VE runs the same jobs and publishes nothing about their replicas, so their absence
+   * proves nothing: such a guest is placed by its rules alone.
+   */
+  private boolean isReplicatedByProxmoxVe(ReplicatedGuest guest, Map<NodeName, Boolean> foreign)
+      throws IOException {
+    if (!guest.replicas().replicas().isEmpty()) {
+      return false;
+    }
+    Boolean known = foreign.get(guest.owner());
+    if (known == null) {
+      try {
+        known = files.lrmStatus(guest.owner()).filter(lrm -> !lrm.isByQuorate()).isPresent();
+      } catch (InvalidInput broken) {
+        known = false;
+      }
+      foreign.put(guest.owner(), known);
+    }
+    return known && text(ReplicaCatalog.path(VmId.parse(guest.sid().name()))).isEmpty();
   }
 }

@@ -182,9 +182,7 @@ final class Daemons {
     switch (command) {
       case CrmCommand.WriteManagerStatus(ManagerStatus status) -> world.write(status);
       case CrmCommand.ReleaseManagerLock ignored -> world.release(LockName.MANAGER, node);
-      case CrmCommand.MoveConfig move ->
-          world.services.computeIfPresent(
-              move.service(), (same, config) -> config.withHome(move.to()));
+      case CrmCommand.MoveConfig move -> world.recover(move.service(), move.to());
       case CrmCommand.RequestState request ->
           world.services.computeIfPresent(
               request.service(), (same, config) -> config.withRequested(request.state()));
@@ -192,7 +190,7 @@ final class Daemons {
       case CrmCommand.OpenWatchdog ignored -> {}
       case CrmCommand.FeedWatchdog ignored -> {}
       case CrmCommand.CloseWatchdog ignored -> {}
-      case CrmCommand.Report ignored -> {}
+      case CrmCommand.Report report -> world.report(report.event());
       case CrmCommand.Exit ignored -> {}
     }
   }

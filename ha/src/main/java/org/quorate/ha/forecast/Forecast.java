@@ -40,8 +40,9 @@ public record Forecast(
    * @param refusals nodes that could not start it before, each with the reason
    * @param waits what the start order lets it wait for
    * @param probe that looks at it; empty = none
-   * @param replicaMinutes how old the replica of its disks is from which it starts; empty = it has
-   *     the disks themselves
+   * @param replica that it fails over to, on another node than {@code to} if it migrates
+   *     afterwards; empty = its disks are shared
+   * @param passedOver replicas that are newer than that one
    */
   public record Restart(
       ServiceId sid,
@@ -53,12 +54,24 @@ public record Forecast(
       List<String> refusals,
       List<Wait> waits,
       Optional<HealthCheck> probe,
-      Optional<Long> replicaMinutes) {
+      Optional<Replica> replica,
+      List<PassedOver> passedOver) {
     public Restart {
       refusals = List.copyOf(refusals);
       waits = List.copyOf(waits);
+      passedOver = List.copyOf(passedOver);
     }
   }
+
+  /**
+   * A replica of a guest's disks.
+   *
+   * @param minutes its age at the loss; empty = unknown, its recovery point is in the future
+   */
+  public record Replica(NodeName node, Optional<Long> minutes) {}
+
+  /** A newer replica that the guest does not fail over to. */
+  public record PassedOver(Replica replica, String why) {}
 
   /**
    * A start that comes after others.

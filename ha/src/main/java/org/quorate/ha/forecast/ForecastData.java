@@ -52,7 +52,15 @@ public final class ForecastData {
     row.put("ordered-seconds", seconds(restart.orderedMs()));
     row.put("runs-seconds", seconds(restart.runsMs()));
     row.put("refusals", restart.refusals());
-    restart.replicaMinutes().ifPresent(minutes -> row.put("replica-minutes", minutes));
+    restart
+        .replica()
+        .ifPresent(
+            replica -> {
+              row.putAll(replica(replica));
+              row.put(
+                  "newer-replicas",
+                  restart.passedOver().stream().map(ForecastData::passedOver).toList());
+            });
     row.put("waits", restart.waits().stream().map(ForecastData::wait).toList());
     restart
         .probe()
@@ -62,6 +70,19 @@ public final class ForecastData {
               long countsMs = restart.runsMs() + probe.graceSeconds() * 1000L;
               row.put("probe-counts-seconds", seconds(countsMs));
             });
+    return row;
+  }
+
+  private static Map<String, Object> replica(Forecast.Replica replica) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("replica-node", replica.node().value());
+    replica.minutes().ifPresent(minutes -> row.put("replica-minutes", minutes));
+    return row;
+  }
+
+  private static Map<String, Object> passedOver(Forecast.PassedOver newer) {
+    Map<String, Object> row = replica(newer.replica());
+    row.put("why", newer.why());
     return row;
   }
 

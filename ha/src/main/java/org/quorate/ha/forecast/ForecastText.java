@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import org.quorate.ha.placement.ReplicatedGuest;
 
 /** A forecast as people read it. */
 public final class ForecastText {
@@ -25,12 +27,11 @@ public final class ForecastText {
       for (Object row : restarts) {
         Map<?, ?> restart = (Map<?, ?>) row;
         lines.add(restart(++number, restart));
-        if (restart.containsKey("replica-minutes")) {
-          lines.add(
-              "         from its replica there, "
-                  + restart.get("replica-minutes")
-                  + " min old: what it wrote since is lost");
+        if (restart.containsKey("replica-node") || restart.containsKey("replica-minutes")) {
+          lines.add("         " + replica(restart));
         }
+        rows(restart, "newer-replicas")
+            .forEach(newer -> lines.add("         " + passedOver((Map<?, ?>) newer)));
         rows(restart, "refusals").forEach(refusal -> lines.add("         not on " + refusal));
         rows(restart, "waits").forEach(wait -> lines.add("         " + wait((Map<?, ?>) wait)));
         if (restart.containsKey("probe")) {
@@ -90,6 +91,24 @@ public final class ForecastText {
         row.get("to"),
         seconds(row, "ordered-seconds"),
         seconds(row, "runs-seconds"));
+  }
+
+  private static String replica(Map<?, ?> restart) {
+    Object node = restart.get("replica-node");
+    String where = node == null || node.equals(restart.get("to")) ? "there" : "on " + node;
+    return "from its replica " + where + ", " + age(restart) + ": what it wrote since is lost";
+  }
+
+  private static String passedOver(Map<?, ?> newer) {
+    return "the newer replica on %s, %s, is passed over: %s"
+        .formatted(newer.get("replica-node"), age(newer), newer.get("why"));
+  }
+
+  private static String age(Map<?, ?> replica) {
+    return ReplicatedGuest.ageText(
+        replica.get("replica-minutes") instanceof Number minutes
+            ? Optional.of(minutes.longValue())
+            : Optional.empty());
   }
 
   private static String wait(Map<?, ?> wait) {

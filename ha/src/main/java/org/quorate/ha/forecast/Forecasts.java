@@ -191,7 +191,8 @@ public final class Forecasts {
               refusals(all),
               waits(sid, last.orderedMs()),
               Optional.ofNullable(situation.probes().get(sid)),
-              situation.placement().replicas().minutes(sid, to)));
+              Optional.ofNullable(after.failovers.get(sid)),
+              after.passedOver.getOrDefault(sid, List.of())));
     }
 
     private List<Forecast.Wait> waits(ServiceId sid, long orderedMs) {
@@ -213,6 +214,15 @@ public final class Forecasts {
           .toList();
     }
 
+    /** For a guest that has no usable replica. */
+    private String remedies(ServiceId sid) {
+      return after.placement.replicas().guest(sid).stream()
+          .flatMap(
+              guest -> guest.failoverRemedies(situation.online().contains(guest.owner())).stream())
+          .map(remedy -> "; " + remedy)
+          .collect(Collectors.joining());
+    }
+
     private String why(ServiceId sid) {
       ServiceRecord record = after.record(sid);
       List<String> refused = refusals(starts.getOrDefault(sid, List.of()));
@@ -226,7 +236,8 @@ public final class Forecasts {
         return "no node may take it: "
             + NodeSentences.joined(
                 NodeSentences.of(
-                    situation.with(after.status, after.services, after.placement), sid));
+                    situation.with(after.status, after.services, after.placement), sid))
+            + remedies(sid);
       }
       if (after.status.disarm() != null) {
         return "the HA manager is disarmed: 'ha-manager crm-command arm-ha' ends that";

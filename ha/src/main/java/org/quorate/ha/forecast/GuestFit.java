@@ -1,22 +1,15 @@
 package org.quorate.ha.forecast;
 
 import java.util.Collection;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.NodeMemory;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /** Whether a guest can run on a node: its disks and devices are there, and memory enough. */
 final class GuestFit {
-  /** What the host itself needs, of a node that has more than eight times as much. */
-  private static final long HOST_BYTES_MAX = 1L << 30;
-
-  private static final int HOST_SHARE = 8;
-  private static final double GIB = 1L << 30;
-
   private final Situation situation;
 
   GuestFit(Situation situation) {
@@ -38,12 +31,11 @@ final class GuestFit {
       if (storage == null && disk.everywhere()) {
         continue;
       }
-      ReplicaPlaces replicas = situation.placement().replicas();
-      if (replicas.minutes(sid, node).isPresent()) {
-        if (!replicas.isYoung(sid, node)) {
-          return Optional.of(node + " " + replicas.tooOld(sid, node));
+      if (storage != null && isReplicated(sid, disk)) {
+        if (!storage.disabled() && storage.isOn(node)) {
+          continue; // the manager sends it only to a replica that provides the disk
         }
-        continue;
+        return Optional.of(lacksStorage(disk, node));
       }
       if (storage == null || !storage.shared() && !disk.everywhere()) {
         return Optional.of(
@@ -51,14 +43,23 @@ final class GuestFit {
                 .formatted(disk.key(), disk.storage(), guest.home()));
       }
       if (storage.disabled() || !storage.isOn(node)) {
-        return Optional.of(
-            "its disk %s is on '%s', which %s does not have"
-                .formatted(disk.key(), disk.storage(), node));
+        return Optional.of(lacksStorage(disk, node));
       }
     }
     return guest.devices().isEmpty()
         ? Optional.empty()
         : Optional.of("its device %s is in %s".formatted(guest.devices().getFirst(), guest.home()));
+  }
+
+  private boolean isReplicated(ServiceId sid, Situation.Disk disk) {
+    return situation.placement().replicas().guest(sid).stream()
+        .flatMap(guest -> guest.replicas().disks().required().stream())
+        .anyMatch(local -> local.key().equals(disk.key()));
+  }
+
+  private static String lacksStorage(Situation.Disk disk, NodeName node) {
+    return "its disk %s is on '%s', which %s does not have"
+        .formatted(disk.key(), disk.storage(), node);
   }
 
   /**
@@ -73,12 +74,7 @@ final class GuestFit {
     for (ServiceId other : there) {
       used += other.equals(sid) ? 0 : size(other);
     }
-    long free = memory - Math.min(HOST_BYTES_MAX, memory / HOST_SHARE) - used;
-    return size(sid) <= free
-        ? Optional.empty()
-        : Optional.of(
-            "not enough memory: it needs %s, %s are free"
-                .formatted(gib(size(sid)), gib(Math.max(0, free))));
+    return NodeMemory.shortage(size(sid), memory, used);
   }
 
   private @Nullable Long memory(NodeName node) {
@@ -89,9 +85,5 @@ final class GuestFit {
   private long size(ServiceId sid) {
     Situation.Guest guest = situation.guests().get(sid);
     return guest == null ? 0 : guest.size().memoryBytes();
-  }
-
-  private static String gib(long bytes) {
-    return String.format(Locale.ROOT, "%.1f GiB", bytes / GIB);
   }
 }

@@ -12,13 +12,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockAnswer;
 import org.quorate.ha.LockName;
 import org.quorate.ha.NodeReading;
+import org.quorate.ha.crm.NodeReasons;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.order.StartWait;
+import org.quorate.ha.placement.ReplicaPlaces;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.situation.Situation;
@@ -83,7 +86,7 @@ final class Rehearsal {
   final TreeMap<NodeName, LrmStatus> lrms;
   final TreeMap<ServiceId, ServiceConfig> services;
 
-  /** Rules and loads; replaced when groups become rules. */
+  /** Rules, loads and replicas; replaced when groups become rules and when replicas age or move. */
   PlacementReading placement;
 
   /** Guests that run on each node, lost ones included until they are recovered. */
@@ -105,6 +108,15 @@ final class Rehearsal {
 
   /** Every wait that the start order caused, by service and its sentence. */
   final Map<ServiceId, Map<String, StartWait>> waited = new TreeMap<>();
+
+  /** The replica that each guest was recovered from since the loss. */
+  final Map<ServiceId, Forecast.Replica> failovers = new HashMap<>();
+
+  /** The newer replicas that those recoveries passed over. */
+  final Map<ServiceId, List<Forecast.PassedOver>> passedOver = new HashMap<>();
+
+  /** When the nodes were lost, which is the present of the situation; empty before. */
+  private OptionalLong lossMs = OptionalLong.empty();
 
   /** When each guest last came up. */
   private final Map<ServiceId, Long> startedMs = new HashMap<>();
@@ -180,6 +192,7 @@ final class Rehearsal {
 
   /** These nodes are gone from this moment on. */
   void lose(Set<NodeName> nodes) {
+    lossMs = OptionalLong.of(nowMs);
     lost.addAll(nodes);
     daemons.keySet().removeAll(nodes);
     underWay.removeIf(action -> nodes.contains(action.node()));
@@ -223,6 +236,7 @@ final class Rehearsal {
         return true;
       }
       nowMs = Math.max(nowMs, next);
+      ageReplicas();
       endActions();
       proveOff();
       for (Daemons there : List.copyOf(daemons.values())) {
@@ -233,6 +247,41 @@ final class Rehearsal {
       }
     }
     return false;
+  }
+
+  /** The time that fencing takes counts against {@code max-replica-age}. */
+  private void ageReplicas() {
+    if (lossMs.isPresent() && !placement.replicas().guests().isEmpty()) {
+      long seconds =
+          situation.placement().replicas().nowSeconds() + (nowMs - lossMs.getAsLong()) / 1000;
+      placement = placement.with(placement.replicas().at(seconds));
+    }
+  }
+
+  /** The manager recovers a guest on that node. */
+  void recover(ServiceId sid, NodeName to) {
+    if (placement.replicas().replica(sid, to).isPresent()) {
+      failovers.put(sid, replica(sid, to));
+    }
+    services.computeIfPresent(sid, (same, config) -> config.withHome(to));
+    placement = placement.with(placement.replicas().afterFailover(sid, to));
+  }
+
+  /** Keeps what the manager says about replicas that it passes over. */
+  void report(HaEvent event) {
+    if (event.event().equals(NodeReasons.REPLICA_PASSED_OVER)
+        && event.fields().get("service") instanceof ServiceId sid
+        && event.fields().get("at") instanceof NodeName node) {
+      passedOver
+          .computeIfAbsent(sid, same -> new ArrayList<>())
+          .add(new Forecast.PassedOver(replica(sid, node), node + " " + event.fields().get("why")));
+    }
+  }
+
+  /** With its age at the loss: later the guest writes nothing that could be lost. */
+  private Forecast.Replica replica(ServiceId sid, NodeName node) {
+    ReplicaPlaces atLoss = placement.replicas().at(situation.placement().replicas().nowSeconds());
+    return new Forecast.Replica(node, atLoss.minutes(sid, node));
   }
 
   private long nextMs() {
@@ -284,6 +333,7 @@ final class Rehearsal {
         }
         boolean ran = there(action.node()).remove(sid);
         services.computeIfPresent(sid, (same, config) -> config.withHome(target));
+        placement = placement.with(placement.replicas().afterMigration(sid, target));
         if (ran && move.live()) {
           there(target).add(sid);
         }
@@ -347,7 +397,10 @@ final class Rehearsal {
     if (target == null) {
       return Optional.of("it has no target");
     }
-    return there(node).contains(sid) ? refusal(sid, target) : fit.barrier(sid, target);
+    return placement
+        .replicas()
+        .migrationError(sid, target)
+        .or(() -> there(node).contains(sid) ? refusal(sid, target) : fit.barrier(sid, target));
   }
 
   private Optional<String> refusal(ServiceId sid, NodeName node) {

@@ -17,15 +17,27 @@ import org.quorate.model.config.Sites;
 
 /**
  * Chooses the node for a service: rules first, then where it is, then its site, then the nodes'
- * load.
+ * load. A replicated guest in recovery takes its own disks if its node is back, else the newest
+ * replica that the rules allow; site and load decide only between replicas of the same point.
  *
  * @param rules in effect
  * @param usage the nodes online and their load
  * @param services all records, as they stand at this moment of the round
  * @param sites of the nodes: who has to leave its node stays near its users and disks if it can
+ * @param replicas orders the nodes for a guest in recovery; the rules are narrowed by it already
  */
 public record NodeSelection(
-    CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services, Sites sites) {
+    CompiledRules rules,
+    Usage usage,
+    Map<ServiceId, ServiceRecord> services,
+    Sites sites,
+    ReplicaPlaces replicas) {
+
+  /** For decisions other than recovery, and for guests without replicas. */
+  public NodeSelection(
+      CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services, Sites sites) {
+    this(rules, usage, services, sites, ReplicaPlaces.NONE);
+  }
 
   /** Among nodes that stand together. */
   public NodeSelection(CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services) {
@@ -68,6 +80,9 @@ public record NodeSelection(
       return new Choice(Optional.empty(), true);
     }
     Neighbours neighbours = Neighbours.of(sid, rules, online, services);
+    if (resumesOnOwnDisks(sid, service, neighbours)) {
+      return Choice.of(current);
+    }
     if (preference == Preference.NONE
         && !failback
         && online.contains(current)
@@ -80,6 +95,9 @@ public record NodeSelection(
     }
     preferred.removeAll(neighbours.apart());
     gather(preferred, neighbours.together());
+    if (replicas.isInRecovery(sid, service)) {
+      preferred = replicas.newest(sid, replicas.fitting(sid, preferred, services));
+    }
     NodeName fallback = service.maintenanceNode();
     if (fallback != null && preferred.contains(fallback)) {
       return Choice.of(fallback);
@@ -90,6 +108,15 @@ public record NodeSelection(
     return preferred.isEmpty()
         ? new Choice(Optional.empty(), true)
         : byScore(sid, current, preference, preferred);
+  }
+
+  /** Its own disks lose no write, so a preferred node is reached by a migration afterwards. */
+  boolean resumesOnOwnDisks(ServiceId sid, ServiceRecord service, Neighbours neighbours) {
+    NodeName own = service.node();
+    return replicas.isInRecovery(sid, service)
+        && usage.nodes().contains(own)
+        && rules.allows(sid, own)
+        && !neighbours.apart().contains(own);
   }
 
   /** Leaves only the node that most of those it belongs to are on, if one of them is eligible. */

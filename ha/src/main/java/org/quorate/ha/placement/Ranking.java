@@ -51,6 +51,10 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     APART,
     /** Those it belongs to are on another node. */
     TOGETHER_ELSEWHERE,
+    /** It has a replica, but not enough memory, and another node has both. */
+    NO_MEMORY,
+    /** Another node has a newer replica, or the guest's own disks. */
+    OLDER_REPLICA,
     /** A node that it could take stands at its own site, this one does not. */
     OTHER_SITE,
     ELIGIBLE
@@ -99,7 +103,10 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     private final Preference preference;
     private final SortedSet<NodeName> online;
     private final SortedSet<NodeName> preferred;
+    private final SortedSet<NodeName> permitted;
+    private final SortedSet<NodeName> fitting;
     private final SortedSet<NodeName> eligible;
+    private final boolean ownDisks;
     private final Neighbours neighbours;
     private final Map<NodeName, Double> scores;
 
@@ -111,12 +118,17 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       this.online = selection.usage().nodes();
       this.preferred = selection.rules().preferred(sid, online);
       this.neighbours = Neighbours.of(sid, selection.rules(), online, selection.services());
-      this.eligible = new TreeSet<>(preferred);
+      this.permitted = new TreeSet<>(preferred);
       if (preference == Preference.TRY_NEXT) {
-        service.failedNodes().forEach(eligible::remove);
+        service.failedNodes().forEach(permitted::remove);
       }
-      eligible.removeAll(neighbours.apart());
-      gather(eligible, neighbours.together());
+      permitted.removeAll(neighbours.apart());
+      gather(permitted, neighbours.together());
+      ReplicaPlaces replicas = selection.replicas();
+      boolean recovers = replicas.isInRecovery(sid, service);
+      this.ownDisks = selection.resumesOnOwnDisks(sid, service, neighbours);
+      this.fitting = recovers ? replicas.fitting(sid, permitted, selection.services()) : permitted;
+      this.eligible = recovers ? replicas.newest(sid, fitting) : permitted;
       Optional<? extends Map<NodeName, Double>> known = selection.usage().scoresToStart(sid);
       this.scores = known.isPresent() ? known.get() : Map.of();
     }
@@ -135,7 +147,15 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
           switch (finding) {
             case APART -> on(node, selection.rules().negative(sid));
             case TOGETHER_ELSEWHERE -> List.copyOf(selection.rules().positive(sid));
-            case OFFLINE, FORBIDDEN, LOWER_PRIORITY, FAILED, OTHER_SITE, ELIGIBLE -> List.of();
+            case OFFLINE,
+                FORBIDDEN,
+                LOWER_PRIORITY,
+                FAILED,
+                NO_MEMORY,
+                OLDER_REPLICA,
+                OTHER_SITE,
+                ELIGIBLE ->
+                List.of();
           };
       return new Verdict(node, finding, partners, scores.get(node));
     }
@@ -147,6 +167,9 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       if (!selection.rules().allows(sid, node)) {
         return Finding.FORBIDDEN;
       }
+      if (ownDisks) {
+        return node.equals(service.node()) ? Finding.ELIGIBLE : Finding.OLDER_REPLICA;
+      }
       if (!preferred.contains(node)) {
         return Finding.LOWER_PRIORITY;
       }
@@ -156,8 +179,11 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       if (neighbours.apart().contains(node)) {
         return Finding.APART;
       }
-      if (!eligible.contains(node)) {
+      if (!permitted.contains(node)) {
         return Finding.TOGETHER_ELSEWHERE;
+      }
+      if (!eligible.contains(node)) {
+        return fitting.contains(node) ? Finding.OLDER_REPLICA : Finding.NO_MEMORY;
       }
       return isNear(node) || eligible.stream().noneMatch(this::isNear)
           ? Finding.ELIGIBLE

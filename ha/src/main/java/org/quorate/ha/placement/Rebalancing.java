@@ -113,6 +113,10 @@ public final class Rebalancing {
       }
       SortedSet<NodeName> targets = rules.preferred(leader, usage.nodes());
       targets.removeAll(Neighbours.of(leader, rules, usage.nodes(), services).apart());
+      for (ServiceId follower : rules.positive(leader)) {
+        // Followers share the leader's node affinity, but not its replicas.
+        targets.removeIf(target -> !rules.allows(follower, target));
+      }
       NodeName source = node(services, leader);
       targets.remove(source);
       if (targets.isEmpty()) {

@@ -1,107 +1,160 @@
 package org.quorate.ha.placement;
 
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.quorate.ha.rules.CompiledRules;
-import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.replication.ReplicaState;
 
 /**
- * Where services can go whose disks only their node has: to nodes that have a replica. While its
- * node is there only what changed has to follow; when that is lost, so is what changed since the
- * replica's moment, and the service's own limit says how much that may be.
+ * Where guests with replicated local disks may be placed. In recovery a guest goes to its own node
+ * or to a replica that can start it, the newest first; in every other state it stays or migrates to
+ * a node that has a replica.
  *
- * @param guests the services that have replicas
- * @param nowSeconds on the clock that the moments are of
+ * @param guests those that have a replication job and need a replica, whether or not they have one
+ * @param nowSeconds wall time, for the age of replicas
  */
-public record ReplicaPlaces(Map<ServiceId, Guest> guests, long nowSeconds) {
+public record ReplicaPlaces(
+    Map<ServiceId, ReplicatedGuest> guests, long nowSeconds, NodeMemory memory) {
   /** Every service can go everywhere. */
-  public static final ReplicaPlaces NONE = new ReplicaPlaces(Map.of(), 0);
-
-  private static final int MINUTE = 60;
-
-  /**
-   * One service.
-   *
-   * @param moments what its replicas show, by their node, in seconds
-   * @param maxMinutes how old one may be to restart from it; 0 = any age
-   */
-  public record Guest(SortedMap<NodeName, Long> moments, int maxMinutes) {
-    public Guest {
-      moments = Collections.unmodifiableSortedMap(new TreeMap<>(moments));
-    }
-  }
+  public static final ReplicaPlaces NONE = new ReplicaPlaces(Map.of(), 0, NodeMemory.UNKNOWN);
 
   public ReplicaPlaces {
     guests = Map.copyOf(guests);
   }
 
+  /** Empty if replicas do not restrict the service. */
+  public Optional<ReplicatedGuest> guest(ServiceId sid) {
+    return Optional.ofNullable(guests.get(sid));
+  }
+
+  /** Whether the service is a replicated guest that waits to be recovered. */
+  public boolean isInRecovery(ServiceId sid, ServiceRecord record) {
+    return record.state() == ServiceState.RECOVERY && guests.containsKey(sid);
+  }
+
+  /** Why the service cannot go to the node in its present state; the node is the subject. */
+  public Optional<String> refusal(ServiceId sid, ServiceRecord record, NodeName node) {
+    ReplicatedGuest guest = guests.get(sid);
+    if (guest == null || node.equals(record.node())) {
+      return Optional.empty();
+    }
+    if (!guest.owner().equals(record.node())) {
+      // The configuration moves before or after the record does; a later round sees both.
+      return Optional.of("cannot take it while its configuration is on " + guest.owner());
+    }
+    return record.state() == ServiceState.RECOVERY
+        ? guest.failoverRefusal(node, nowSeconds)
+        : guest.migrationRefusal(node);
+  }
+
+  /** Why a migration or relocation to the node is known to fail, with the remedy. */
+  public Optional<String> migrationError(ServiceId sid, NodeName target) {
+    return guest(sid)
+        .filter(guest -> !guest.owner().equals(target))
+        .flatMap(guest -> guest.migrationError(target));
+  }
+
   /**
-   * The rules, within which such services go only where their disks are.
+   * The rules, narrowed to the nodes that these services can go to.
    *
-   * @param nodes as the HA manager sees them
-   * @param services those that the rules are asked about, and where they are
+   * @param services those that the rules are asked about
    */
-  public CompiledRules within(
-      CompiledRules rules, Map<NodeName, NodeState> nodes, Map<ServiceId, ServiceRecord> services) {
+  public CompiledRules within(CompiledRules rules, Map<ServiceId, ServiceRecord> services) {
     if (guests.isEmpty()) {
       return rules;
     }
     Map<ServiceId, Set<NodeName>> places = new HashMap<>();
     services.forEach(
         (sid, record) -> {
-          Guest guest = guests.get(sid);
+          ReplicatedGuest guest = guests.get(sid);
           if (guest != null) {
-            Set<NodeName> its = new HashSet<>(Set.of(record.node()));
-            boolean there = nodes.getOrDefault(record.node(), NodeState.UNKNOWN).isOperational();
-            for (NodeName node : guest.moments().keySet()) {
-              if (there || isYoung(sid, node)) {
-                its.add(node);
-              }
-            }
-            places.put(sid, its);
+            Set<NodeName> nodes = new HashSet<>(guest.replicas().replicas().keySet());
+            nodes.removeIf(node -> refusal(sid, record, node).isPresent());
+            nodes.add(record.node());
+            places.put(sid, nodes);
           }
         });
     return places.isEmpty() ? rules : rules.within(places);
   }
 
-  /** How old the replica there is, in minutes; empty when there is none. */
-  public Optional<Long> minutes(ServiceId sid, NodeName node) {
-    Guest guest = guests.get(sid);
-    Long moment = guest == null ? null : guest.moments().get(node);
-    return moment == null
-        ? Optional.empty()
-        : Optional.of(Math.max(0, nowSeconds - moment) / MINUTE);
-  }
-
-  /** Whether the service may restart from the replica there when its node is lost. */
-  public boolean isYoung(ServiceId sid, NodeName node) {
-    Guest guest = guests.get(sid);
-    if (guest == null) {
-      return false;
+  /** The candidates that have enough memory; all of them if none has, for a start may succeed. */
+  SortedSet<NodeName> fitting(
+      ServiceId sid, SortedSet<NodeName> candidates, Map<ServiceId, ServiceRecord> services) {
+    if (candidates.size() < 2) {
+      return candidates;
     }
-    Long moment = guest.moments().get(node);
-    return moment != null
-        && (guest.maxMinutes() == 0 || nowSeconds - moment <= (long) guest.maxMinutes() * MINUTE);
+    SortedSet<NodeName> fitting = new TreeSet<>(candidates);
+    fitting.removeIf(node -> memory.shortage(sid, node, services).isPresent());
+    return fitting.isEmpty() ? candidates : fitting;
   }
 
-  /** Why it may not, with the remedy; for a replica that is too old. */
-  public String tooOld(ServiceId sid, NodeName node) {
-    Guest guest = guests.get(sid);
-    return "has a replica that is "
-        + minutes(sid, node).orElse(0L)
-        + " min old, and no more than "
-        + (guest == null ? 0 : guest.maxMinutes())
-        + " min may be lost: 'ha-manager set "
-        + sid
-        + " --max-replica-age 0' accepts it";
+  /** The candidates whose replica is the newest among them. */
+  SortedSet<NodeName> newest(ServiceId sid, SortedSet<NodeName> candidates) {
+    SortedSet<NodeName> newest = new TreeSet<>(candidates);
+    newest.removeIf(
+        node -> newerThan(sid, node).stream().anyMatch(newer -> candidates.contains(newer.node())));
+    return newest;
+  }
+
+  /** The replicas that are newer than the one on that node, newest first. */
+  public List<ReplicaState> newerThan(ServiceId sid, NodeName node) {
+    ReplicatedGuest guest = guests.get(sid);
+    ReplicaState own = guest == null ? null : guest.replicas().on(node).orElse(null);
+    if (guest == null || own == null) {
+      return List.of();
+    }
+    return guest.replicas().replicas().values().stream()
+        .filter(other -> ReplicaState.NEWEST_FIRST.compare(other, own) < 0)
+        .sorted(ReplicaState.NEWEST_FIRST)
+        .toList();
+  }
+
+  public Optional<ReplicaState> replica(ServiceId sid, NodeName node) {
+    return guest(sid).flatMap(guest -> guest.replicas().on(node));
+  }
+
+  /** The age of the replica on that node; empty if there is none or its age is unknown. */
+  public Optional<Long> minutes(ServiceId sid, NodeName node) {
+    return replica(sid, node).flatMap(replica -> ReplicatedGuest.minutes(replica, nowSeconds));
+  }
+
+  /** The same replicas at another time. */
+  public ReplicaPlaces at(long seconds) {
+    return new ReplicaPlaces(guests, seconds, memory);
+  }
+
+  public ReplicaPlaces with(NodeMemory known) {
+    return new ReplicaPlaces(guests, nowSeconds, known);
+  }
+
+  /** For forecasts: as the files will be after the guest was recovered on that node. */
+  public ReplicaPlaces afterFailover(ServiceId sid, NodeName node) {
+    return moved(sid, node, guest -> guest.failedOverTo(node));
+  }
+
+  /** For forecasts: as the files will be after the guest migrated to that node. */
+  public ReplicaPlaces afterMigration(ServiceId sid, NodeName node) {
+    return moved(sid, node, guest -> guest.migratedTo(node, nowSeconds));
+  }
+
+  private ReplicaPlaces moved(ServiceId sid, NodeName node, UnaryOperator<ReplicatedGuest> move) {
+    ReplicatedGuest guest = guests.get(sid);
+    if (guest == null || guest.owner().equals(node)) {
+      return this;
+    }
+    Map<ServiceId, ReplicatedGuest> all = new HashMap<>(guests);
+    all.put(sid, move.apply(guest));
+    return new ReplicaPlaces(all, nowSeconds, memory);
   }
 }

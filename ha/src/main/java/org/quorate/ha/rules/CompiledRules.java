@@ -74,6 +74,13 @@ public final class CompiledRules {
     return new CompiledRules(Map.of(), partners, Map.of());
   }
 
+  /** Enough to place this one service; narrowing it does not copy the rules of all others. */
+  public CompiledRules about(ServiceId sid) {
+    SortedMap<NodeName, Integer> priorities = nodes.get(sid);
+    return new CompiledRules(
+        priorities == null ? Map.of() : Map.of(sid, priorities), positive, negative);
+  }
+
   /** The same, where these services run on no other nodes than these. */
   public CompiledRules within(Map<ServiceId, Set<NodeName>> places) {
     Map<ServiceId, SortedMap<NodeName, Integer>> fewer = new HashMap<>(nodes);

@@ -23,6 +23,10 @@ public final class GuestText {
   private static final Pattern CONTAINER_DISK = Pattern.compile("rootfs|mp[0-9]{1,3}");
   private static final Pattern DEVICE = Pattern.compile("(hostpci|usb)[0-9]{1,2}");
 
+  /** The node that starts the guest writes this drive, so it needs only the storage. */
+  private static final Pattern CLOUD_INIT =
+      Pattern.compile("[^/]+:(.*/)?(vm-[0-9]+-)?cloudinit(\\..*)?");
+
   /** An empty drive, and the drive of whatever host the guest is on. */
   private static final Set<String> NO_VOLUME = Set.of("none", "cdrom");
 
@@ -92,7 +96,9 @@ public final class GuestText {
       PropertyString drive = PropertyString.parse(value, "file");
       String volume = drive.get("file").or(() -> drive.get("volume")).orElse("");
       int colon = volume.indexOf(':');
-      boolean shared = drive.get("shared").flatMap(Flag::parse).orElse(false);
+      boolean shared =
+          drive.get("shared").flatMap(Flag::parse).orElse(false)
+              || CLOUD_INIT.matcher(volume).matches();
       return volume.isEmpty() || NO_VOLUME.contains(volume)
           ? Optional.empty()
           : Optional.of(

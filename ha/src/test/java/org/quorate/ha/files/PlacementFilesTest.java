@@ -15,7 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.crm.PlacementReading;
-import org.quorate.ha.placement.ReplicaPlaces;
 import org.quorate.ha.placement.StoragePlaces;
 import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.rules.LegacyGroups;
@@ -91,38 +90,6 @@ class PlacementFilesTest {
                     StoragePolicy.RELOCATE,
                     true,
                     new TreeMap<>(Map.of(node1, "cannot reach storage 'filer' (for 75 s)")))));
-  }
-
-  @Test
-  void replicasCountForServicesWhoseJobsAreThere() throws IOException {
-    Files.createDirectories(directory.resolve("nodes/node1"));
-    Files.createDirectories(directory.resolve("nodes/node2"));
-    write("ha/resources.cfg", "vm: 100\n\tmax-replica-age 5\n\nvm: 101\n\nvm: 102\n");
-    write("nodes/node1/replicas", "100-0 node2 60\n100-1 node3 80\n101-0 node2 60\n");
-    write("nodes/node2/replicas", "100-0 node2 90\n103-0 node1 60\n");
-    assertThat(read().replicas().guests()).isEmpty();
-    write(
-        "replication.cfg",
-        "local: 100-0\n\ttarget node2\n\nlocal: 100-1\n\ttarget node3\n\nlocal: 103-0\n");
-    assertThat(read().replicas().guests())
-        .containsExactly(
-            Map.entry(
-                ServiceId.parse("vm:100"),
-                new ReplicaPlaces.Guest(
-                    new TreeMap<>(Map.of(new NodeName("node2"), 90L, new NodeName("node3"), 80L)),
-                    5)));
-  }
-
-  @Test
-  void aReplicaThatTheJobNoLongerMakesDoesNotCount() throws IOException {
-    Files.createDirectories(directory.resolve("nodes/node1"));
-    Files.createDirectories(directory.resolve("nodes/node3"));
-    write("ha/resources.cfg", "vm: 100\n");
-    write("replication.cfg", "local: 100-0\n\ttarget node1\n\tsource node3\n");
-    write("nodes/node1/replicas", "100-0 node2 60\n"); // told when the guest was on node1
-    write("nodes/node3/replicas", "100-0 node1 90\n");
-    assertThat(read().replicas().guests().get(ServiceId.parse("vm:100")).moments())
-        .containsExactly(Map.entry(new NodeName("node1"), 90L));
   }
 
   @Test

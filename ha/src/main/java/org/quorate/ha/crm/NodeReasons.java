@@ -1,0 +1,145 @@
+package org.quorate.ha.crm;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ha.placement.Ranking;
+import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.ReplicatedGuest;
+import org.quorate.ha.rules.Compilation;
+import org.quorate.ha.rules.NodeAffinityRule;
+import org.quorate.ha.rules.ResourceAffinityRule;
+import org.quorate.ha.rules.Rule;
+import org.quorate.ha.scheduling.SchedulerMode;
+import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** Words a {@link Ranking.Verdict}, for the manager's log, for explanations and for forecasts. */
+public record NodeReasons(
+    Compilation rules,
+    PlacementReading placement,
+    Map<NodeName, NodeState> nodes,
+    Map<ServiceId, ServiceRecord> services) {
+  /**
+   * Event with {@code service}, {@code at} and {@code why}: recovery left a newer replica there.
+   */
+  public static final String REPLICA_PASSED_OVER = "replica_passed_over";
+
+  /** A phrase whose subject is the verdict's node. */
+  public String of(ServiceId sid, ServiceRecord record, Ranking.Verdict verdict) {
+    NodeName node = verdict.node();
+    ReplicaPlaces replicas = placement.replicas();
+    return switch (verdict.finding()) {
+      case OFFLINE -> offline(node);
+      case FORBIDDEN ->
+          rules.compiled().allows(sid, node)
+              ? placement
+                  .storages()
+                  .lack(sid, node)
+                  .or(() -> replicas.refusal(sid, record, node))
+                  .orElse("cannot reach its disks")
+              : "is not allowed by rule " + nodeRule(rules, sid);
+      case LOWER_PRIORITY ->
+          "has a lower priority in rule " + nodeRule(rules, sid) + replica(sid, node);
+      case FAILED -> "could not start it";
+      case APART ->
+          "has "
+              + names(verdict.partners())
+              + ", which rule "
+              + partnerRule(rules, sid, verdict.partners())
+              + " keeps apart from it";
+      case TOGETHER_ELSEWHERE ->
+          "is not where "
+              + names(verdict.partners())
+              + " is, which rule "
+              + partnerRule(rules, sid, verdict.partners())
+              + " keeps together with it";
+      case NO_MEMORY -> "has " + replicas.memory().shortage(sid, node, services).orElseThrow();
+      case OLDER_REPLICA -> "has older data than another node" + replica(sid, node);
+      case OTHER_SITE ->
+          "is at "
+              + placement
+                  .sites()
+                  .of(node)
+                  .map(site -> "site '" + site + "'")
+                  .orElse("no known site")
+              + ", and there are nodes at its own"
+              + replica(sid, node);
+      case ELIGIBLE ->
+          "is eligible"
+              + score(verdict.score())
+              + replica(sid, node)
+              + placement.storages().lack(sid, node).map(lack -> "; it " + lack).orElse("");
+    };
+  }
+
+  /** An addition about the replica on that node; the age of an incomplete one means nothing. */
+  private String replica(ServiceId sid, NodeName node) {
+    ReplicaPlaces replicas = placement.replicas();
+    Optional<Long> minutes = replicas.minutes(sid, node);
+    return replicas
+        .replica(sid, node)
+        .map(
+            replica ->
+                replica.canStart()
+                    ? "; its replica there is " + ReplicatedGuest.ageText(minutes)
+                    : "; no failover, its replica is incomplete: " + replica.gapsText())
+        .orElse("");
+  }
+
+  private String offline(NodeName node) {
+    NodeState state = nodes.get(node);
+    if (state == null) {
+      return "is not known to the HA manager yet";
+    }
+    return switch (state) {
+      case MAINTENANCE -> "is in maintenance";
+      case FENCE -> "is being fenced";
+      case GONE -> "is not in the cluster any more";
+      case UNKNOWN, ONLINE -> "is not online";
+    };
+  }
+
+  private String score(@Nullable Double score) {
+    if (score == null) {
+      return "";
+    }
+    return placement.settings().effectiveMode() == SchedulerMode.BASIC
+        ? String.format(Locale.ROOT, " (%.0f %s there)", score, score == 1 ? "service" : "services")
+        : String.format(Locale.ROOT, " (score %.4f, lower is better)", score);
+  }
+
+  /** As a list in a sentence. */
+  public static String names(List<ServiceId> services) {
+    return services.stream().map(ServiceId::toString).collect(Collectors.joining(", "));
+  }
+
+  /** The node affinity rule about the service, by the name its administrator gave it. */
+  private static String nodeRule(Compilation rules, ServiceId sid) {
+    return quoted(
+        rules.rules().stream()
+            .filter(rule -> !rule.disabled() && rule.resources().contains(sid))
+            .filter(NodeAffinityRule.class::isInstance)
+            .map(Rule::id)
+            .toList());
+  }
+
+  private static String partnerRule(Compilation rules, ServiceId sid, List<ServiceId> partners) {
+    return quoted(
+        rules.rules().stream()
+            .filter(rule -> !rule.disabled() && rule.resources().contains(sid))
+            .filter(rule -> partners.stream().anyMatch(rule.resources()::contains))
+            .filter(ResourceAffinityRule.class::isInstance)
+            .map(Rule::id)
+            .toList());
+  }
+
+  private static String quoted(List<String> ids) {
+    return ids.stream().map(id -> "'" + id + "'").collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,70 @@
+package org.quorate.ha.placement;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.ha.scheduling.Occupancy;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/**
+ * Whether a guest's configured memory fits on a node. What is not known fits.
+ *
+ * @param nodeBytes the memory of each node
+ * @param guestBytes the configured memory of each guest
+ * @param running the node of each running guest; the HA manager's records take precedence
+ */
+public record NodeMemory(
+    Map<NodeName, Long> nodeBytes,
+    Map<ServiceId, Long> guestBytes,
+    Map<ServiceId, NodeName> running) {
+  public static final NodeMemory UNKNOWN = new NodeMemory(Map.of(), Map.of(), Map.of());
+
+  /** What the host itself needs, of a node that has more than eight times as much. */
+  private static final long HOST_BYTES_MAX = 1L << 30;
+
+  private static final int HOST_SHARE = 8;
+  private static final double GIB = 1L << 30;
+
+  public NodeMemory {
+    nodeBytes = Map.copyOf(nodeBytes);
+    guestBytes = Map.copyOf(guestBytes);
+    running = Map.copyOf(running);
+  }
+
+  /** Why the guest does not fit beside those that are on the node or on their way there. */
+  public Optional<String> shortage(
+      ServiceId sid, NodeName node, Map<ServiceId, ServiceRecord> services) {
+    Long total = nodeBytes.get(node);
+    if (total == null) {
+      return Optional.empty();
+    }
+    Set<NodeName> only = Set.of(node);
+    long used = 0;
+    for (Map.Entry<ServiceId, Long> guest : guestBytes.entrySet()) {
+      ServiceRecord record = services.get(guest.getKey());
+      boolean there =
+          record == null
+              ? node.equals(running.get(guest.getKey()))
+              : Occupancy.of(record, only).destination() != null;
+      used += there && !guest.getKey().equals(sid) ? guest.getValue() : 0;
+    }
+    return shortage(guestBytes.getOrDefault(sid, 0L), total, used);
+  }
+
+  /** Why a guest does not fit on a node whose other guests take {@code usedBytes}. */
+  public static Optional<String> shortage(long neededBytes, long totalBytes, long usedBytes) {
+    long free = totalBytes - Math.min(HOST_BYTES_MAX, totalBytes / HOST_SHARE) - usedBytes;
+    return neededBytes <= free
+        ? Optional.empty()
+        : Optional.of(
+            "not enough memory: it needs %s, %s are free"
+                .formatted(gib(neededBytes), gib(Math.max(0, free))));
+  }
+
+  private static String gib(long bytes) {
+    return String.format(Locale.ROOT, "%.1f GiB", bytes / GIB);
+  }
+}

@@ -1,0 +1,192 @@
+package org.quorate.ha.placement;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.model.replication.GuestReplicas;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.model.replication.ReplicaState;
+
+/**
+ * An HA guest with replicated local disks: where it can fail over or migrate, and why not.
+ *
+ * @param maxMinutes its {@code max-replica-age}; 0 = any age
+ * @param jobs the id of the job that syncs each node's replica
+ * @param missingStorages by node, a storage of its disks that {@code storage.cfg} withholds there
+ */
+public record ReplicatedGuest(
+    ServiceId sid,
+    GuestReplicas replicas,
+    int maxMinutes,
+    Map<NodeName, String> jobs,
+    Map<NodeName, String> missingStorages) {
+  private static final int MINUTE = 60;
+
+  /** Synchronized clocks differ by less; a later recovery point was stamped by a wrong clock. */
+  private static final int CLOCK_SKEW_SECONDS = 60;
+
+  private static final String NO_REPLICA = "has no replica of its disks";
+
+  public ReplicatedGuest {
+    jobs = Map.copyOf(jobs);
+    missingStorages = Map.copyOf(missingStorages);
+  }
+
+  /** The node that has its configuration and its current disks. */
+  public NodeName owner() {
+    return replicas.owner();
+  }
+
+  /** The age of a replica; empty if its recovery point lies in the future. */
+  public static Optional<Long> minutes(ReplicaState replica, long nowSeconds) {
+    long age = nowSeconds - replica.seconds();
+    return age < -CLOCK_SKEW_SECONDS ? Optional.empty() : Optional.of(Math.max(0, age) / MINUTE);
+  }
+
+  /** {@code 4 min old} or {@code of unknown age}. */
+  public static String ageText(Optional<Long> minutes) {
+    return minutes.map(age -> age + " min old").orElse("of unknown age");
+  }
+
+  /** Why it cannot fail over to the node, as a phrase whose subject is that node. */
+  public Optional<String> failoverRefusal(NodeName node, long nowSeconds) {
+    ReplicaState replica = replicas.on(node).orElse(null);
+    if (replica == null) {
+      return Optional.of(NO_REPLICA);
+    }
+    if (!replica.canStart()) {
+      return Optional.of("has an incomplete replica: " + replica.gapsText());
+    }
+    return missingStorage(node).or(() -> tooOld(replica, nowSeconds));
+  }
+
+  private Optional<String> tooOld(ReplicaState replica, long nowSeconds) {
+    Optional<Long> minutes = minutes(replica, nowSeconds);
+    boolean recent =
+        minutes.isPresent() && nowSeconds - replica.seconds() <= (long) maxMinutes * MINUTE;
+    if (maxMinutes == 0 || recent) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "has a replica that is %s%s, and no more than %d min may be lost: 'ha-manager set %s --max-replica-age 0' accepts it"
+            .formatted(
+                ageText(minutes),
+                minutes.isPresent() ? "" : " (its time is in the future)",
+                maxMinutes,
+                sid));
+  }
+
+  private Optional<String> missingStorage(NodeName node) {
+    return Optional.ofNullable(missingStorages.get(node))
+        .map(storage -> "does not have storage '" + storage + "'");
+  }
+
+  /** Why it cannot migrate to any node, with the remedy. */
+  public Optional<String> migrationObstacle() {
+    return replicas.migrationObstacle().or(this::neverReplicated);
+  }
+
+  private Optional<String> neverReplicated() {
+    return replicas.replicas().values().stream()
+        .flatMap(replica -> replica.gaps().stream())
+        .filter(gap -> !gap.reason().isClosedBySync())
+        .findFirst()
+        .map(gap -> gap + ": detach it, or move it to shared storage");
+  }
+
+  /**
+   * Why it cannot migrate to the node, as a phrase whose subject is that node. An outdated replica
+   * is enough, because the migration syncs it.
+   */
+  public Optional<String> migrationRefusal(NodeName node) {
+    if (replicas.on(node).isEmpty()) {
+      return Optional.of(NO_REPLICA);
+    }
+    return missingStorage(node).or(() -> migrationObstacle().map(why -> "cannot take it: " + why));
+  }
+
+  /** As {@link #migrationRefusal}, as a sentence with the remedy. */
+  public Optional<String> migrationError(NodeName node) {
+    String remedy = replicas.on(node).isEmpty() ? ": " + syncRemedy(node) : "";
+    return migrationObstacle()
+        .or(() -> migrationRefusal(node).map(why -> node + " " + why + remedy));
+  }
+
+  /** How the node gets an up-to-date replica while the guest's own node is up. */
+  public String syncRemedy(NodeName node) {
+    String job = jobs.get(node);
+    return job == null
+        ? "add a replication job for it with 'pvesr create-local-job'"
+        : "run 'pvesr schedule-now " + job + "' on " + owner();
+  }
+
+  /**
+   * What makes a failover possible, one phrase each.
+   *
+   * @param ownerIsUp the failure is hypothetical, so a sync can still run
+   */
+  public List<String> failoverRemedies(boolean ownerIsUp) {
+    String afterFailure = "wait for " + owner() + " to return" + withoutDisks().orElse("");
+    if (!ownerIsUp) {
+      return List.of(afterFailure);
+    }
+    String syncs =
+        new TreeMap<>(jobs)
+            .entrySet().stream()
+                .filter(job -> replicas.on(job.getKey()).map(ReplicaState::isOutdated).orElse(true))
+                .map(job -> "'pvesr schedule-now " + job.getValue() + "'")
+                .distinct()
+                .collect(Collectors.joining(" or "));
+    String later = "after a failure, " + afterFailure;
+    return syncs.isEmpty()
+        ? List.of(later)
+        : List.of("run " + syncs + " while " + owner() + " is up", later);
+  }
+
+  /** For the newest replica that provides some of the disks, but not all. */
+  private Optional<String> withoutDisks() {
+    int required = replicas.disks().required().size();
+    return replicas.replicas().values().stream()
+        .filter(replica -> !replica.canStart() && replica.gaps().size() < required)
+        .min(ReplicaState.NEWEST_FIRST)
+        .map(replica -> replica.gaps().stream().map(ReplicaState.Gap::key).toList())
+        .map(
+            keys ->
+                ", or, to start without %s, delete %s from /etc/pve/nodes/%s/qemu-server/%s.conf"
+                    .formatted(
+                        String.join(", ", keys),
+                        keys.size() == 1 ? "that line" : "those lines",
+                        owner(),
+                        sid.name()));
+  }
+
+  /** After a failover: the node's replica is the guest's disks, and snapshots stayed behind. */
+  ReplicatedGuest failedOverTo(NodeName node) {
+    LocalDisks disks = replicas.disks();
+    LocalDisks withoutSnapshots =
+        new LocalDisks(disks.disks(), disks.generation(), disks.createdSeconds(), false, List.of());
+    return on(node, withoutSnapshots, new TreeMap<>(replicas.replicas()));
+  }
+
+  /** After a migration: the disks that it left are the newest replica. */
+  ReplicatedGuest migratedTo(NodeName node, long nowSeconds) {
+    SortedMap<NodeName, ReplicaState> all = new TreeMap<>(replicas.replicas());
+    long sequence = all.values().stream().mapToLong(ReplicaState::sequence).max().orElse(0) + 1;
+    all.put(owner(), new ReplicaState(owner(), nowSeconds, sequence, List.of()));
+    return on(node, replicas.disks(), all);
+  }
+
+  private ReplicatedGuest on(
+      NodeName node, LocalDisks disks, SortedMap<NodeName, ReplicaState> all) {
+    all.remove(node);
+    Map<NodeName, String> reversed = new TreeMap<>(jobs);
+    Optional.ofNullable(reversed.remove(node)).ifPresent(job -> reversed.put(owner(), job));
+    return new ReplicatedGuest(
+        sid, new GuestReplicas(node, disks, all), maxMinutes, reversed, missingStorages);
+  }
+}
