@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
@@ -21,6 +22,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.sections.JobSchedule;
 import org.quorate.api.sections.SectionFile;
 import org.quorate.model.CalendarEvent;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 
 /** {@code /cluster/backup}: the backup jobs of {@code jobs.cfg}. */
@@ -30,6 +32,8 @@ public final class BackupJobMethods implements MethodSet {
   private static final Permission MAY_LOOK = Permission.on("/", "Sys.Audit");
   private static final Permission MAY_CHANGE = Permission.on("/", "Sys.Modify");
   private static final int MAX_RUNS = 100;
+  private static final Set<String> FLAGS =
+      Set.of("all", "enabled", "protected", "quiet", "remove", "repeat-missed", "stdexcludes");
 
   private final SectionFile file;
   private final InstantSource clock;
@@ -81,30 +85,31 @@ public final class BackupJobMethods implements MethodSet {
         .optional("dow", Type.text(64), "Days, with starttime, as older jobs have them")
         .optional("starttime", Type.matching("[0-9]{1,2}:[0-9]{1,2}"), "With dow")
         .optional("enabled", Type.BOOLEAN, "0: it does not run")
-        .optional("repeat-missed", Type.BOOLEAN, "Taken for Proxmox VE's sake, without effect")
+        .optional("repeat-missed", Type.BOOLEAN, "No effect: missed runs are not repeated")
         .optional("comment", Type.text(512), "What it is for");
   }
 
   private Object list() throws IOException {
-    return file.read().sections().stream()
-        .filter(job -> job.type().equals(BackupJobs.TYPE))
-        .map(this::row)
-        .toList();
+    return JobList.read(file).all().stream().map(this::row).toList();
   }
 
   private Section job(Call call) throws IOException {
-    return file.read()
-        .section(call.path("id"))
-        .filter(job -> job.type().equals(BackupJobs.TYPE))
-        .orElseThrow(() -> ApiException.failed("No such job '" + call.path("id") + "'"));
+    return JobList.read(file).job(call.path("id"));
+  }
+
+  private static Object typed(String key, String value) {
+    if (FLAGS.contains(key) && Flag.parse(value).isPresent()) {
+      return Flag.isOn(value) ? 1L : 0L;
+    }
+    // Clients have always received these two as numbers, whatever the option.
+    return value.length() == 1 && Flag.parse(value).isPresent() ? Long.valueOf(value) : value;
   }
 
   private Map<String, Object> row(Section job) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("id", job.id());
     row.put("type", job.type());
-    job.properties()
-        .forEach((key, value) -> row.put(key, value.matches("[01]") ? Long.valueOf(value) : value));
+    job.properties().forEach((key, value) -> row.put(key, typed(key, value)));
     row.putIfAbsent("enabled", 1);
     JobSchedule.next(job, now(clock.instant().getEpochSecond()))
         .ifPresent(time -> row.put("next-run", seconds(time)));
@@ -155,6 +160,9 @@ public final class BackupJobMethods implements MethodSet {
     for (String key : call.list("delete")) {
       job = job.without(key);
     }
+    if (before.line() > 0 && Flag.isOff(call.optional("enabled").orElse(""))) {
+      return job; // an existing job can be disabled whatever is wrong with it
+    }
     if (job.get("schedule").isPresent()) {
       var readable = CalendarEvent.parse(job.get("schedule").get());
     }
@@ -163,7 +171,7 @@ public final class BackupJobMethods implements MethodSet {
   }
 
   private @Nullable Object change(Call call) throws IOException {
-    String id = job(call).id();
+    String id = JobList.read(file).editable(call.path("id")).id();
     file.edit(
         Optional.empty(),
         config ->
@@ -177,7 +185,7 @@ public final class BackupJobMethods implements MethodSet {
   }
 
   private @Nullable Object delete(Call call) throws IOException {
-    String id = job(call).id();
+    String id = JobList.read(file).editable(call.path("id")).id();
     file.edit(Optional.empty(), config -> config.without(id));
     return null;
   }

@@ -18,9 +18,7 @@ import org.quorate.model.config.Section;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs the backups of {@code jobs.cfg} when their time has come, each node those of its own guests.
- */
+/** Runs the backup jobs when they come due, each node for its own guests. */
 public final class BackupJobs {
   static final String TYPE = "vzdump";
 
@@ -71,7 +69,9 @@ public final class BackupJobs {
 
   /** The jobs that came due between two looks. */
   List<Section> due(LocalDateTime seen, LocalDateTime now) throws IOException {
-    return JobSchedule.due(file.read(), TYPE, seen, now).stream().filter(this::isHere).toList();
+    return JobSchedule.due(JobList.read(file).all(), TYPE, seen, now).stream()
+        .filter(this::isHere)
+        .toList();
   }
 
   private boolean isHere(Section job) {
@@ -93,7 +93,7 @@ public final class BackupJobs {
               for (Section job : due) {
                 log.line("INFO: job '" + job.id() + "'");
                 try {
-                  BackupWish wish = BackupWish.of(job.properties());
+                  BackupWish wish = BackupWish.of(job.properties(), backups.defaults());
                   List<VmId> chosen = backups.here(wish);
                   backups.run(wish, chosen, log);
                 } catch (IOException | InvalidInput | ApiException reason) {

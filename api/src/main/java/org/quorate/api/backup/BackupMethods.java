@@ -66,9 +66,9 @@ public final class BackupMethods implements MethodSet {
   }
 
   private Object save(Call call) throws IOException {
-    BackupWish wish = BackupWish.of(call.all());
+    BackupWish wish = BackupWish.of(call.all(), backups.defaults());
     call.require("/storage/" + wish.storage(), "Datastore.AllocateSpace");
-    var usable = storages.files(wish.storage());
+    var usable = backups.target(wish);
     List<VmId> chosen = new ArrayList<>();
     if (call.optional("node").map(node.value()::equals).orElse(true)) {
       for (VmId vmid : backups.here(wish)) {
@@ -103,12 +103,23 @@ public final class BackupMethods implements MethodSet {
     row.put("mode", "snapshot");
     row.put("compress", "0");
     row.put("notes-template", "{{guestname}}");
-    row.put("remove", 1);
     if (call.optional("storage").isPresent()) {
       var storage = storages.definition(new org.quorate.model.StorageId(call.string("storage")));
       call.require("/storage/" + storage.id(), "Datastore.Audit", "Datastore.AllocateSpace");
       storage.option("prune-backups").ifPresent(rules -> row.put("prune-backups", rules));
     }
+    Map<String, String> configured = backups.defaults().options();
+    for (String key : List.of("mode", "compress", "notes-template", "prune-backups", "storage")) {
+      if (configured.containsKey(key)) {
+        row.put(key, configured.get(key));
+      }
+    }
+    BackupWish wish = BackupWish.of(Map.of("all", "1"), backups.defaults());
+    row.put("remove", wish.prune() ? 1 : 0);
+    if (configured.containsKey("bwlimit")) {
+      row.put("bwlimit", Long.valueOf(configured.get("bwlimit")));
+    }
+    call.optional("storage").ifPresent(asked -> row.replace("storage", asked));
     return row;
   }
 

@@ -5,15 +5,13 @@ import org.quorate.api.Type;
 
 /** What vzdump and its jobs understand. */
 final class BackupOptions {
-  private static final String NOT_HERE = "Taken for Proxmox VE's sake, without effect";
-
   private BackupOptions() {}
 
   static Parameters.Builder declare(Parameters.Builder to) {
     to.optional("vmid", Type.LIST, "The guests' numbers")
         .optional("all", Type.BOOLEAN, "All guests of the node")
         .optional("pool", Type.text(256), "The guests of this pool")
-        .optional("exclude", Type.LIST, "Not these guests")
+        .optional("exclude", Type.LIST, "Not these guests; alone, all others")
         .optional("storage", Type.STORAGE, "Where backups go (default: local)")
         .optional(
             "mode",
@@ -31,6 +29,7 @@ final class BackupOptions {
             Type.text(1024),
             "Notes, with {{guestname}}, {{vmid}}, {{node}}, {{cluster}}")
         .optional("protected", Type.BOOLEAN, "Keep the backup until that is taken back")
+        .optional("stopwait", Type.text(1024), "Minutes to wait for a shutdown (default: 10)")
         .optional("node", Type.NODE, "Only when run on this node");
     for (String name :
         new String[] {
@@ -45,15 +44,14 @@ final class BackupOptions {
           "performance",
           "pigz",
           "quiet",
+          "script",
           "stdexcludes",
-          "stopwait",
+          "tmpdir",
           "zstd"
         }) {
-      to.optional(name, Type.text(1024), NOT_HERE);
+      to.optional(name, Type.text(1024), "No effect: " + IgnoredOption.of(name).reason());
     }
     to.notHere("end the backup's task, which DELETE of /nodes/{node}/tasks/{upid} does", "stop");
-    return to.optional("dumpdir", Type.text(1024), "Not supported: give a storage")
-        .optional("tmpdir", Type.text(1024), "Not supported: nothing is kept elsewhere")
-        .optional("script", Type.text(1024), "Not supported");
+    return to.optional("dumpdir", Type.text(1024), "Not supported: give a storage");
   }
 }

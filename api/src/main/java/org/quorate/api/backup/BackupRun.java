@@ -1,7 +1,6 @@
 package org.quorate.api.backup;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -29,8 +28,6 @@ import org.quorate.storage.node.Storages;
 
 /** Saves guests of this node one after the other, and removes the backups that need not stay. */
 public final class BackupRun {
-  private static final Duration SHUTDOWN = Duration.ofMinutes(10);
-
   /** Tells which guests the HA manager starts and stops. */
   @FunctionalInterface
   public interface Steered {
@@ -44,6 +41,19 @@ public final class BackupRun {
   private final Function<String, List<VmId>> pools;
   private final Supplier<String> cluster;
   private final InstantSource clock;
+  private final BackupDefaults.Source defaults;
+
+  /** For a node without vzdump.conf. */
+  public BackupRun(
+      Guests guests,
+      Storages storages,
+      NodeName node,
+      Steered ha,
+      Function<String, List<VmId>> pools,
+      Supplier<String> cluster,
+      InstantSource clock) {
+    this(guests, storages, node, ha, pools, cluster, clock, () -> BackupDefaults.NONE);
+  }
 
   /**
    * @param ha has guests run again that were shut down
@@ -57,7 +67,9 @@ public final class BackupRun {
       Steered ha,
       Function<String, List<VmId>> pools,
       Supplier<String> cluster,
-      InstantSource clock) {
+      InstantSource clock,
+      BackupDefaults.Source defaults) {
+    this.defaults = defaults;
     this.guests = guests;
     this.storages = storages;
     this.node = node;
@@ -65,6 +77,20 @@ public final class BackupRun {
     this.pools = pools;
     this.cluster = cluster;
     this.clock = clock;
+  }
+
+  /** This node's defaults. */
+  BackupDefaults defaults() throws IOException {
+    return defaults.read();
+  }
+
+  /**
+   * The storage of the backups, ready on this node.
+   *
+   * @throws InvalidInput when it cannot take them
+   */
+  DirectoryFiles target(BackupWish wish) throws IOException {
+    return storages.files(wish.target(storages.config()).id());
   }
 
   /** Those guests that are on this node now. */
@@ -86,6 +112,8 @@ public final class BackupRun {
    */
   void run(BackupWish wish, List<VmId> chosen, TaskLog log)
       throws IOException, InterruptedException {
+    wish.warnings().forEach(log::warn);
+    wish.remarks().forEach(remark -> log.line("INFO: " + remark));
     int failed = 0;
     for (VmId vmid : chosen) {
       log.line("INFO: Starting Backup of VM " + vmid + " (qemu)");
@@ -104,17 +132,17 @@ public final class BackupRun {
 
   private void save(BackupWish wish, VmId vmid, TaskLog log)
       throws IOException, InterruptedException {
-    Progress progress = new Lines(log);
+    Progress progress = new VzdumpProgress(log);
+    DirectoryFiles files = target(wish); // before a guest is shut down in vain
     boolean down = wish.stopped() && guests.running(vmid);
     if (down && ha.isSteered(vmid)) {
       log.warn("VM " + vmid + " is kept running by HA: it is saved while it runs");
       down = false;
     }
     if (down) {
-      guests.shutdown(vmid, SHUTDOWN, false, false, progress);
+      guests.shutdown(vmid, wish.stopWait(), false, false, progress);
     }
     try {
-      DirectoryFiles files = storages.files(wish.storage());
       LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
       Backups.Wish how =
           new Backups.Wish(wish.storage(), wish.compression(), wish.bytesPerSecond());
@@ -172,19 +200,6 @@ public final class BackupRun {
       return storages.definition(wish.storage()).option("prune-backups");
     } catch (IOException unreadable) {
       return Optional.empty();
-    }
-  }
-
-  /** A guest's progress in the words that vzdump's logs have. */
-  private record Lines(TaskLog log) implements Progress {
-    @Override
-    public void line(String text) {
-      log.line("INFO: " + text);
-    }
-
-    @Override
-    public void warn(String text) {
-      log.warn(text);
     }
   }
 }

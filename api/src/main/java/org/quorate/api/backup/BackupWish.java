@@ -1,15 +1,20 @@
 package org.quorate.api.backup;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
 
 /**
  * What vzdump is told, by a caller or by a job of {@code jobs.cfg} (vzdump(1)).
@@ -18,6 +23,8 @@ import org.quorate.storage.Retention;
  * @param pool whose guests are saved; empty for none
  * @param retention what stays afterwards; empty for the storage's own rules
  * @param notes with {@code {{vmid}}} and others in it
+ * @param warnings about settings without effect that somebody may rely on
+ * @param remarks about other settings without effect
  */
 record BackupWish(
     List<VmId> guests,
@@ -30,41 +37,109 @@ record BackupWish(
     Optional<Retention> retention,
     boolean prune,
     String notes,
-    boolean kept) {
+    boolean kept,
+    Duration stopWait,
+    List<String> warnings,
+    List<String> remarks) {
   /** The storage that every node has. */
   private static final String DEFAULT_STORAGE = "local";
 
   private static final int KIB = 1024;
 
+  /** The default of {@code stopwait} (vzdump(1)). */
+  private static final String STOP_WAIT_MINUTES = "10";
+
+  /** A year is as good as forever, and still fits a count of nanoseconds. */
+  private static final long MAX_STOP_WAIT_MINUTES = 365 * 24 * 60;
+
+  /** The options that state a retention; {@code maxfiles} is the older one. */
+  static final Set<String> RETENTION = Set.of("prune-backups", "maxfiles");
+
+  /** As {@link #of(Map, BackupDefaults)}, without a node's defaults. */
+  static BackupWish of(Map<String, String> options) {
+    return of(options, BackupDefaults.NONE);
+  }
+
   /**
-   * Reads the options as they stand in a call or in a job.
+   * Reads the options of a call or a job.
    *
    * @throws InvalidInput naming the one that is wrong
    */
-  static BackupWish of(Map<String, String> options) {
-    for (String place : List.of("dumpdir", "tmpdir", "script", "stdout")) {
-      if (options.containsKey(place)) {
-        throw new InvalidInput(
-            place + ": backups go to a storage: give --storage, see 'pvesm status'");
-      }
+  static BackupWish of(Map<String, String> given, BackupDefaults defaults) {
+    Map<String, String> options = defaults.under(given);
+    if (options.containsKey("dumpdir") || isSet(options, "stdout", false)) {
+      throw new InvalidInput(
+          (options.containsKey("dumpdir") ? "dumpdir" : "stdout")
+              + ": backups go to a storage: give --storage, see 'pvesm status'");
     }
     List<VmId> guests = ids(options.getOrDefault("vmid", ""));
+    List<VmId> exclude = ids(options.getOrDefault("exclude", ""));
     String pool = options.getOrDefault("pool", "");
-    if (guests.isEmpty() && pool.isEmpty() && !isSet(options, "all", false)) {
+    // vzdump(1): exclude assumes all.
+    if (guests.isEmpty() && pool.isEmpty() && exclude.isEmpty() && !isSet(options, "all", false)) {
       throw new InvalidInput("say which guests: their numbers, --all 1 or --pool NAME");
+    }
+    List<String> warnings = new ArrayList<>(defaults.warnings());
+    List<String> remarks = new ArrayList<>();
+    for (IgnoredOption option : IgnoredOption.among(options.keySet())) {
+      String origin = given.containsKey(option.name()) ? "" : "vzdump.conf: ";
+      (option.important() ? warnings : remarks).add(origin + option.text());
     }
     return new BackupWish(
         guests,
         pool,
-        ids(options.getOrDefault("exclude", "")),
+        exclude,
         new StorageId(options.getOrDefault("storage", DEFAULT_STORAGE)),
         options.getOrDefault("mode", "snapshot").equals("stop"),
         compression(options.getOrDefault("compress", "0")),
-        bytesPerSecond(options.getOrDefault("bwlimit", "0")),
-        Optional.ofNullable(options.get("prune-backups")).map(Retention::parse),
+        number("bwlimit", options.getOrDefault("bwlimit", "0"), "KiB/s") * KIB,
+        retention(options),
         isSet(options, "remove", true),
         options.getOrDefault("notes-template", "{{guestname}}"),
-        isSet(options, "protected", false));
+        isSet(options, "protected", false),
+        Duration.ofMinutes(
+            Math.min(
+                MAX_STOP_WAIT_MINUTES,
+                number(
+                    "stopwait", options.getOrDefault("stopwait", STOP_WAIT_MINUTES), "minutes"))),
+        warnings,
+        remarks);
+  }
+
+  private static Optional<Retention> retention(Map<String, String> options) {
+    return Optional.ofNullable(options.get("prune-backups"))
+        .or(
+            () ->
+                Optional.ofNullable(options.get("maxfiles"))
+                    .map(count -> "keep-last=" + number("maxfiles", count, "backups")))
+        .map(Retention::parse);
+  }
+
+  /**
+   * The storage that takes the backups.
+   *
+   * @throws InvalidInput when no node can write backups to it
+   */
+  StorageDefinition target(StorageConfig storages) {
+    StorageDefinition target =
+        storages.storage(storage).orElseThrow(() -> new InvalidInput(storages.absence(storage)));
+    String why = "";
+    if (!target.isDirectory()) {
+      why = "backups to type '" + target.type() + "' are not supported";
+    } else if (target.disabled()) {
+      why = "it is disabled";
+    } else if (!target.content().contains(Content.BACKUP.word())) {
+      why = "its content lacks 'backup'";
+    }
+    if (!why.isEmpty()) {
+      throw new InvalidInput(
+          "cannot back up to storage '"
+              + storage
+              + "': "
+              + why
+              + ". Use an enabled directory, NFS, CIFS or CephFS storage with content 'backup'");
+    }
+    return target;
   }
 
   private static boolean isSet(Map<String, String> options, String key, boolean otherwise) {
@@ -73,11 +148,11 @@ record BackupWish(
   }
 
   /** A job may have been written by hand. */
-  private static long bytesPerSecond(String kib) {
-    if (!kib.matches("[0-9]{1,10}")) {
-      throw new InvalidInput("bwlimit: '" + Quoted.of(kib) + "' is no number of KiB/s");
+  private static long number(String option, String text, String unit) {
+    if (!text.matches("[0-9]{1,10}")) {
+      throw new InvalidInput(option + ": '" + Quoted.of(text) + "' is no number of " + unit);
     }
-    return Long.parseLong(kib) * KIB;
+    return Long.parseLong(text);
   }
 
   /** Of the disks in the archive, as QEMU names it. */

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -17,6 +16,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.sections.SectionFile;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Section;
@@ -28,6 +28,16 @@ public final class UncoveredMethods implements MethodSet {
   private final Function<Call, List<Map<String, Object>>> resources;
   private final Function<VmId, GuestConfig> configs;
   private final Function<String, List<VmId>> pools;
+  private final BackupDefaults.Source defaults;
+
+  /** For a node without vzdump.conf. */
+  public UncoveredMethods(
+      SectionFile file,
+      Function<Call, List<Map<String, Object>>> resources,
+      Function<VmId, GuestConfig> configs,
+      Function<String, List<VmId>> pools) {
+    this(file, resources, configs, pools, () -> BackupDefaults.NONE);
+  }
 
   /**
    * Compares jobs and guests.
@@ -40,7 +50,9 @@ public final class UncoveredMethods implements MethodSet {
       SectionFile file,
       Function<Call, List<Map<String, Object>>> resources,
       Function<VmId, GuestConfig> configs,
-      Function<String, List<VmId>> pools) {
+      Function<String, List<VmId>> pools,
+      BackupDefaults.Source defaults) {
+    this.defaults = defaults;
     this.file = file;
     this.resources = resources;
     this.configs = configs;
@@ -67,11 +79,7 @@ public final class UncoveredMethods implements MethodSet {
   }
 
   private Object covered(Call call) throws IOException {
-    Section job =
-        file.read()
-            .section(call.path("id"))
-            .filter(one -> one.type().equals(BackupJobs.TYPE))
-            .orElseThrow(() -> ApiException.failed("No such job '" + call.path("id") + "'"));
+    Section job = JobList.read(file).job(call.path("id"));
     return Map.of(
         "children",
         resources.apply(call).stream()
@@ -110,13 +118,14 @@ public final class UncoveredMethods implements MethodSet {
   }
 
   private Object uncovered(Call call) throws IOException {
-    List<Section> jobs =
-        file.read().sections().stream()
-            .filter(job -> job.type().equals(BackupJobs.TYPE) && job.flag("enabled", true))
-            .toList();
+    JobList jobs = JobList.read(file);
+    BackupDefaults here = defaults.read();
     return resources.apply(call).stream()
         .filter(row -> "qemu".equals(row.get("type")))
-        .filter(row -> jobs.stream().noneMatch(job -> saves(job, row)))
+        .filter(
+            row ->
+                jobs.all().stream()
+                    .noneMatch(job -> saves(job, row) && canRun(jobs, job, here, row)))
         .map(UncoveredMethods::named)
         .toList();
   }
@@ -127,7 +136,18 @@ public final class UncoveredMethods implements MethodSet {
     return row;
   }
 
-  /** A job that cannot run saves nobody. */
+  /** Whether the job can run on the guest's node. This node's defaults stand in for that node's. */
+  private static boolean canRun(
+      JobList jobs, Section job, BackupDefaults defaults, Map<String, Object> guest) {
+    try {
+      NodeName node = new NodeName(String.valueOf(guest.get("node")));
+      return jobs.target(JobList.runnable(job, defaults)).refusal(node).isEmpty();
+    } catch (InvalidInput cannot) {
+      return false;
+    }
+  }
+
+  /** Whether the job selects the guest. */
   private boolean saves(Section job, Map<String, Object> guest) {
     try {
       BackupWish wish = BackupWish.of(job.properties());

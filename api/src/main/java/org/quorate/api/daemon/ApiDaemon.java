@@ -46,11 +46,13 @@ import org.quorate.api.access.openid.OpenIdMethods;
 import org.quorate.api.access.pam.PamRealm;
 import org.quorate.api.access.syslog.SyslogLogins;
 import org.quorate.api.access.users.UserEntry;
+import org.quorate.api.backup.BackupDefaults;
 import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.backup.BackupJobs;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.backup.BackupRun;
 import org.quorate.api.backup.UncoveredMethods;
+import org.quorate.api.backup.VerifyMethods;
 import org.quorate.api.bulk.BatchMethods;
 import org.quorate.api.bulk.BootStart;
 import org.quorate.api.bulk.BulkMethods;
@@ -414,6 +416,8 @@ public final class ApiDaemon implements AutoCloseable {
             configs::datacenterCfg,
             new GuestTraces(tree, fileLocks::hold)));
     methods.add(new CephMethods(ceph, new StorageFile(tree, fileLocks::hold)));
+    BackupDefaults.Source backupDefaults =
+        BackupDefaults.in(settings.etcPve().resolveSibling("vzdump.conf"));
     BackupRun backups =
         new BackupRun(
             guests,
@@ -422,12 +426,18 @@ public final class ApiDaemon implements AutoCloseable {
             vmid -> crmCommands.steered(new ServiceId("vm", vmid.toString())),
             pool -> poolGuests(users, pool),
             () -> clusterName(cluster).orElse(""),
-            clock);
+            clock,
+            backupDefaults);
+    methods.add(new VerifyMethods(storages));
     methods.add(new BackupMethods(backups, storages, settings.node()));
     methods.add(new BackupJobMethods(jobs, clock));
     methods.add(
         new UncoveredMethods(
-            jobs, resources::members, configs::config, pool -> poolGuests(users, pool)));
+            jobs,
+            resources::members,
+            configs::config,
+            pool -> poolGuests(users, pool),
+            backupDefaults));
     methods.add(new ImportMethods(storages, guests, configs::user));
     SectionFile replication = new SectionFile(tree, fileLocks::hold, ReplicationJob.FILE);
     ReplicationJobs replicationJobs =

@@ -13,6 +13,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.api.access.users.UserFile;
+import org.quorate.api.backup.JobList;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.ha.files.HaFileNotices;
@@ -76,6 +77,7 @@ public final class ConfigNotices implements MethodSet {
           .flatMap(users -> users.notices().stream())
           .forEach(notice -> notices.add(notice.in(UserFile.PATH)));
       notices.addAll(new HaFileNotices(files).read());
+      notices.addAll(JobList.notices(files.tree()));
       for (var home : files.homes().entrySet()) {
         options(notices, HaFiles.guestPath(home.getKey(), home.getValue()));
       }

@@ -52,9 +52,15 @@ public final class JobSchedule {
   /** The jobs of one type that are enabled and came due between two looks. */
   public static List<Section> due(
       SectionConfig jobs, String type, LocalDateTime seen, LocalDateTime now) {
+    return due(jobs.sections(), type, seen, now);
+  }
+
+  /** As {@link #due(SectionConfig, String, LocalDateTime, LocalDateTime)}. */
+  public static List<Section> due(
+      List<Section> jobs, String type, LocalDateTime seen, LocalDateTime now) {
     LocalDateTime from = seen.isBefore(now.minus(LATE)) ? now.minus(LATE) : seen;
     List<Section> due = new ArrayList<>();
-    for (Section job : jobs.sections()) {
+    for (Section job : jobs) {
       if (job.type().equals(type)) {
         next(job, from).filter(time -> !time.isAfter(now)).ifPresent(time -> due.add(job));
       }

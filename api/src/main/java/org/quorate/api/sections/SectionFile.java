@@ -23,6 +23,11 @@ public final class SectionFile {
     this.path = path;
   }
 
+  /** The files among which it lies. */
+  public Tree tree() {
+    return tree;
+  }
+
   private String text() throws IOException {
     return tree.read(path).orElse("");
   }

@@ -67,12 +67,15 @@ class BackupMethodsTest {
             vmid -> false,
             pool -> List.of(new VmId(101)),
             () -> "demo",
-            this::instant);
+            this::instant,
+            BackupDefaults.in(dir.resolve("vzdump.conf")));
     jobs = new BackupJobs(file, run, guests, NODE, this::instant);
     table =
         new MethodTable(
             List.of(
-                new BackupMethods(run, storages, NODE), new BackupJobMethods(file, this::instant)));
+                new BackupMethods(run, storages, NODE),
+                new VerifyMethods(storages),
+                new BackupJobMethods(file, this::instant)));
   }
 
   private Instant instant() {
@@ -192,6 +195,107 @@ class BackupMethodsTest {
     assertThat(call(Verb.GET, "/cluster/backup", Map.of()))
         .asString()
         .contains("id=wrong", "id=unclear", "id=right");
+  }
+
+  @Test
+  void excludeAloneMeansAllOthers() throws Exception {
+    call(Verb.POST, VZDUMP, Map.of("exclude", "100"));
+    assertThat(files()).isNotEmpty().allMatch(name -> name.startsWith("vzdump-qemu-101-"));
+  }
+
+  @Test
+  void optionsWithoutEffectSaySoAndStopNoBackup() {
+    call(
+        Verb.POST, VZDUMP, Map.of("vmid", "101", "mailto", "root", "script", "/x", "tmpdir", "/y"));
+    assertThat(log)
+        .anyMatch(line -> line.startsWith("WARN: option 'mailto' has no effect: no notifications"))
+        .anyMatch(line -> line.startsWith("WARN: option 'script' has no effect: hook scripts"))
+        .anyMatch(line -> line.startsWith("INFO: option 'tmpdir' has no effect"))
+        .contains("INFO: Finished Backup of VM 101");
+  }
+
+  @Test
+  void theNodesDefaultsApplyUnlessTheCallOverridesThem() throws Exception {
+    Files.writeString(
+        dir.resolve("vzdump.conf"),
+        "# defaults\nmaxfiles: 1\nnotes-template: {{node}}: {{vmid}}\nbwlimit: x\nmailto: root\n");
+    for (int day = 0; day < 2; day++) {
+      now = START.plusDays(day);
+      call(Verb.POST, VZDUMP, Map.of("vmid", "101"));
+    }
+    assertThat(files()).hasSize(2);
+    assertThat(dir.resolve("store/dump").resolve(files().getLast())).hasContent("node1: 101");
+    assertThat(log)
+        .anyMatch(line -> line.contains("vzdump.conf line 4 has no effect: bwlimit"))
+        .anyMatch(line -> line.startsWith("WARN: vzdump.conf: option 'mailto'"));
+    now = START.plusDays(2);
+    call(Verb.POST, VZDUMP, Map.of("vmid", "101", "prune-backups", "keep-last=5"));
+    assertThat(files()).hasSize(4);
+    assertThat(call(Verb.GET, VZDUMP + "/defaults", Map.of())).asString().contains("{{node}}");
+  }
+
+  @Test
+  void anInvalidDefaultRetentionRemovesNothing() throws Exception {
+    Files.writeString(dir.resolve("vzdump.conf"), "prune-backups: keep-lsat=9\n");
+    for (int day = 0; day < 3; day++) {
+      now = START.plusDays(day);
+      call(Verb.POST, VZDUMP, Map.of("vmid", "101"));
+    }
+    assertThat(files()).hasSize(6);
+  }
+
+  @Test
+  void aJobOfTheCrontabIsListedAndRuns() throws Exception {
+    Files.writeString(dir.resolve("pve/vzdump.cron"), "1 18 * * 6 root vzdump 101 --quiet 1\n");
+    assertThat(call(Verb.GET, "/cluster/backup", Map.of())).asString().contains("vzdump-cron-1");
+    now = START.plusMinutes(1);
+    assertThat(jobs.look(START, tasks)).isEqualTo(now);
+    assertThat(log).contains("INFO: Finished Backup of VM 101");
+    assertThatThrownBy(() -> call(Verb.DELETE, "/cluster/backup/vzdump-cron-1", Map.of()))
+        .hasMessageContaining("line 1 of /etc/pve/vzdump.cron");
+  }
+
+  @Test
+  void aJobThatCannotRunIsNoticedAndCanBeDisabled() throws Exception {
+    Files.writeString(
+        dir.resolve("pve/jobs.cfg"), "vzdump: old\n\tall yes\n\tdumpdir /x\n\tscript /y\n");
+    Tree tree = new Tree(dir.resolve("pve"), Tree.LIMIT);
+    assertThat(JobList.notices(tree))
+        .asString()
+        .contains("'old' cannot run: dumpdir", "'old': option 'script' has no effect");
+    call(Verb.PUT, "/cluster/backup/old", Map.of("enabled", "0"));
+    assertThat(JobList.notices(tree)).isEmpty();
+    assertThat(call(Verb.GET, "/cluster/backup/old", Map.of())).asString().contains("all=1");
+  }
+
+  @Test
+  void verificationTellsIntactFromDamagedAndUnverifiable() throws Exception {
+    call(Verb.POST, VZDUMP, Map.of("vmid", "100"));
+    Path archive = dir.resolve("store/dump").resolve(files().getFirst());
+    String verify = "/nodes/node1/storage/local/quorate/verify-backup";
+    Map<String, String> volume = Map.of("volume", "local:backup/" + archive.getFileName());
+    call(Verb.POST, verify, volume);
+    assertThat(log).contains("INFO: verifying scsi0.qcow2: 100 %").endsWith("TASK OK");
+    assertThat(log.get(log.size() - 2)).endsWith("verified, all digests match");
+
+    byte[] bytes = Files.readAllBytes(archive);
+    bytes[bytes.length / 2]++;
+    Files.write(archive, bytes);
+    call(Verb.POST, verify, volume);
+    assertThat(log.getLast()).contains("TASK ERROR", "'scsi0.qcow2' does not match");
+
+    for (String tar : List.of("-xf " + archive, "-cf old.tar qemu-server.conf scsi0.qcow2")) {
+      Process process =
+          new ProcessBuilder(("tar " + tar).split(" ")).directory(dir.toFile()).start();
+      assertThat(process.waitFor()).isZero();
+    }
+    call(Verb.POST, "/nodes/node1/quorate/verify-backup", Map.of("file", dir + "/old.tar"));
+    assertThat(log.get(log.size() - 2)).startsWith("WARN: ").endsWith("no digests, not verified");
+
+    for (String other : List.of("100/vm-100-disk-0.raw", "x:backup/" + archive.getFileName())) {
+      assertThatThrownBy(() -> call(Verb.POST, verify, Map.of("volume", other)))
+          .isInstanceOf(ApiException.class);
+    }
   }
 
   private List<String> due(LocalDateTime from, LocalDateTime to) throws IOException {

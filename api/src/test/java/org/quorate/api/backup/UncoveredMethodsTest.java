@@ -69,6 +69,49 @@ class UncoveredMethodsTest {
   }
 
   @Test
+  void aJobThatCannotRunCoversNobody() throws IOException {
+    Files.writeString(
+        directory.resolve("storage.cfg"),
+        """
+        pbs: server
+        \tcontent backup
+
+        dir: disks
+        \tpath /disks
+        \tcontent images
+
+        dir: off
+        \tpath /off
+        \tcontent backup
+        \tdisable
+
+        dir: one
+        \tpath /one
+        \tcontent backup
+        \tnodes node101
+        """);
+    for (String storage : List.of("server", "disks", "off", "gone")) {
+      assertThat(uncovered("all 1\nstorage " + storage)).as(storage).hasSize(3);
+    }
+    assertThat(uncovered("all 1\nstorage one")).containsExactly(100, 102);
+    assertThat(uncovered("all 1\nstorage one\nenabled maybe")).hasSize(3);
+    Files.writeString(
+        directory.resolve("jobs.cfg"), "vzdump: x\n\tall 1\n\tstorage one\n\tschedule never\n");
+    assertThat(JobList.notices(new Tree(directory, Tree.LIMIT)))
+        .singleElement()
+        .asString()
+        .contains("'x' cannot run", "schedule");
+  }
+
+  @Test
+  void jobsTakenOverFromProxmoxVeCount() throws IOException {
+    assertThat(uncovered("exclude 102")).containsExactly(102);
+    assertThat(uncovered("all 1\nscript /bin/hook\ntmpdir /tmp")).isEmpty();
+    Files.writeString(directory.resolve("vzdump.cron"), "0 2 * * * root vzdump 100 101\n");
+    assertThat(uncovered()).containsExactly(102);
+  }
+
+  @Test
   void aJobNamesTheDisksThatItSaves() throws IOException {
     assertThat(answer("/cluster/backup/job0/included_volumes", "vmid 100"))
         .asString()

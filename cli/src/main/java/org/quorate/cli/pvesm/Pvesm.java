@@ -57,6 +57,7 @@ public final class Pvesm implements Program {
     pvesm.addSubcommand("export", CopyCommands.export(session));
     pvesm.addSubcommand("import", CopyCommands.take(session));
     pvesm.addSubcommand("prune-backups", PruneCommand.spec(session));
+    pvesm.addSubcommand("verify-backup", VerifyCommand.spec(session));
     CommandSpec scan = Commands.group("scan", "Look for what storages can be made of.");
     scan(scan, "", session, arguments);
     pvesm.addSubcommand("scan", scan);

@@ -1,5 +1,6 @@
 package org.quorate.cli.schema;
 
+import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +39,12 @@ public final class TaskFollower {
       session.out().println(text);
       return 0;
     }
-    return follow(session, upid);
+    return verdict(await(session, upid, session.out()));
   }
 
-  private static int follow(Session session, Upid upid) throws InterruptedException {
+  /** Prints a task's log until the task ends, and returns its exit status. */
+  public static String await(Session session, Upid upid, PrintStream log)
+      throws InterruptedException {
     String task = "/nodes/" + upid.node() + "/tasks/" + upid;
     long began = System.nanoTime();
     boolean here = upid.node().equals(session.node()); // others may be of an earlier release
@@ -49,9 +52,9 @@ public final class TaskFollower {
     while (true) {
       Map<?, ?> status = (Map<?, ?>) session.calls().call(Verb.GET, task + "/status", Map.of());
       boolean runs = status != null && "running".equals(status.get("status"));
-      shown = showLines(session, task, shown, here && runs ? WAIT_MS : 0);
+      shown = showLines(session, log, task, shown, here && runs ? WAIT_MS : 0);
       if (status != null && "stopped".equals(status.get("status"))) {
-        return verdict(String.valueOf(status.get("exitstatus")));
+        return String.valueOf(status.get("exitstatus"));
       }
       if (!here) {
         long soFarMs = (System.nanoTime() - began) / 1_000_000;
@@ -60,7 +63,8 @@ public final class TaskFollower {
     }
   }
 
-  private static int showLines(Session session, String task, int shown, int waitMs) {
+  private static int showLines(
+      Session session, PrintStream log, String task, int shown, int waitMs) {
     Map<String, String> window = new HashMap<>();
     window.put("start", Integer.toString(shown));
     window.put("limit", Integer.toString(LINES_AT_ONCE));
@@ -79,10 +83,10 @@ public final class TaskFollower {
       if (text.startsWith("TASK ") || (number == 1 && text.equals("no content"))) {
         continue;
       }
-      session.out().println(text);
+      log.println(text);
       next = Math.max(next, number);
     }
-    session.out().flush();
+    log.flush();
     return next;
   }
 

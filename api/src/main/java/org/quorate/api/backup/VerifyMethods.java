@@ -1,0 +1,98 @@
+package org.quorate.api.backup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.guest.BackupVerification;
+import org.quorate.model.VmId;
+import org.quorate.storage.BackupName;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.archive.BackupArchive.Verification;
+import org.quorate.storage.node.Storages;
+
+/**
+ * Verifies a backup in a task. The task ends with OK only if every digest matches, with a warning
+ * if the archive has no digests, and with an error if it is damaged or cannot be read.
+ */
+public final class VerifyMethods implements MethodSet {
+  private final Storages storages;
+
+  public VerifyMethods(Storages storages) {
+    this.storages = storages;
+  }
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.POST,
+            "/nodes/{node}/storage/{storage}/quorate/verify-backup",
+            "Check a backup against its digests; also needs VM.Backup on its guest.",
+            Parameters.builder()
+                .required("volume", Type.text(512), "STORAGE:backup/NAME or backup/NAME")
+                .build(),
+            Permission.on("/storage/{storage}", "Datastore.AllocateSpace"),
+            this::volume),
+        new Method(
+            Verb.POST,
+            "/nodes/{node}/quorate/verify-backup",
+            "Check a backup file of the node against its digests.",
+            Parameters.builder().required("file", Type.text(4096), "Its absolute path").build(),
+            Permission.rootOnly(),
+            this::file));
+  }
+
+  private Object volume(Call call) throws IOException {
+    String prefix = call.path("storage") + ":";
+    String given = call.string("volume");
+    String name = given.startsWith(prefix) ? given.substring(prefix.length()) : given;
+    Optional<BackupName> backup =
+        name.startsWith("backup/") ? BackupName.parse(name) : Optional.empty();
+    VmId vmid =
+        backup
+            .map(BackupName::vmid)
+            .orElseThrow(
+                () -> ApiException.parameter("volume", "It is not a backup on this storage."));
+    call.require("/vms/" + vmid, "VM.Backup");
+    VolumeId volume = VolumeId.parse(prefix + name);
+    return start(call, vmid.toString(), volume.toString(), storages.path(volume));
+  }
+
+  private Object file(Call call) {
+    String file = call.string("file");
+    if (!file.startsWith("/") || file.contains("\0")) {
+      throw ApiException.parameter("file", "It is not an absolute path.");
+    }
+    return start(call, "", file, Path.of(file));
+  }
+
+  private static Object start(Call call, String taskId, String name, Path archive) {
+    if (!Files.isRegularFile(archive)) {
+      throw ApiException.failed(
+          "cannot verify '" + name + "': no such file. List backups with 'pvesm list STORAGE'");
+    }
+    return call.tasks()
+        .start(
+            "verifybackup",
+            taskId,
+            call.user(),
+            log -> {
+              Verification result = BackupVerification.verify(archive, new VzdumpProgress(log));
+              switch (result) {
+                case VERIFIED -> log.line("'" + name + "': " + result.text());
+                case NO_DIGESTS -> log.warn("'" + name + "': " + result.text());
+              }
+            })
+        .toString();
+  }
+}

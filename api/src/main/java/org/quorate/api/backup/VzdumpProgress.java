@@ -1,0 +1,17 @@
+package org.quorate.api.backup;
+
+import org.quorate.api.TaskLog;
+import org.quorate.guest.Progress;
+
+/** Writes progress to a task's log with the prefixes that vzdump's logs have. */
+record VzdumpProgress(TaskLog log) implements Progress {
+  @Override
+  public void line(String text) {
+    log.line("INFO: " + text);
+  }
+
+  @Override
+  public void warn(String text) {
+    log.warn(text);
+  }
+}
