@@ -150,7 +150,18 @@ final class GuestEdit {
     if (key.equals("description")) {
       return config.withDescription(value);
     }
-    VmConfig kept = Drive.of(key, value).isPresent() ? without(vmid, config, key) : config;
+    Optional<Drive> drive = Drive.of(key, value);
+    VmConfig kept = drive.isPresent() ? without(vmid, config, key) : config;
+    Optional<VolumeId> attached = drive.flatMap(Drive::volume);
+    for (Map.Entry<String, String> option : kept.values().entrySet()) {
+      boolean stale =
+          attached.isPresent()
+              && option.getKey().startsWith("unused")
+              && GuestDisks.volumeOf(option.getValue())
+                  .filter(attached.get()::isSameAs)
+                  .isPresent();
+      kept = stale ? kept.without(option.getKey()) : kept;
+    }
     return kept.with(key, value);
   }
 

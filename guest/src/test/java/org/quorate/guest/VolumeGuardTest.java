@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.Makings.Making;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.model.StorageId;
@@ -219,6 +220,33 @@ class VolumeGuardTest {
     append(node.file(VM), "protection: 1\n\n[old]\nvmstate: store:100/vm-100-state-old.raw");
     node.guests.snapshots().delete(VM, "old", false, Progress.SILENT);
     assertThat(memory).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DISK, ALIAS})
+  void aNewDiskDoesNotTakeTheNameOfAMissingOne(String missing) throws Exception {
+    Files.delete(disk);
+    Files.writeString(node.file(VM), "unused0: " + missing + "\n");
+    node.guests.set(VM, ConfigChange.set(Map.of("scsi1", "store:0.001")), Progress.SILENT);
+    assertThat(node.guests.config(VM).get("scsi1").orElseThrow()).contains("vm-100-disk-1.raw");
+    assertThat(disk).doesNotExist();
+  }
+
+  @Test
+  void aReassignedDiskDoesNotTakeTheNameOfAMissingOne() throws Exception {
+    append(node.file(OTHER), "unused0: store:101/vm-101-disk-0.raw");
+    reassign();
+    assertThat(node.guests.config(OTHER).get("scsi5").orElseThrow()).contains("vm-101-disk-1.raw");
+    assertThat(dir.resolve("store/images/101/vm-101-disk-1.raw")).exists();
+  }
+
+  @Test
+  void anAttachedDiskIsNotListedAsUnused() {
+    VmConfig detached = VmConfig.empty().with("unused0", DISK);
+    GuestEdit edit = new GuestEdit(node.at());
+    VmConfig attached = edit.with(VM, detached, "scsi1", DISK);
+    assertThat(edit.with(VM, attached, "scsi1", DISK + ",backup=0").values())
+        .containsOnlyKeys("scsi1");
   }
 
   @Test

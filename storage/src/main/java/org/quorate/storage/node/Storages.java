@@ -14,6 +14,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Storage;
@@ -78,7 +79,28 @@ public final class Storages {
   public Volume allocate(StorageId storage, VmId vmid, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
     requireImages(storage);
-    return storage(storage).allocate(vmid, format, size);
+    VolumeUsage named = usage(vmid::equals);
+    return withUnreferencedName(storage(storage).allocate(vmid, format, size), vmid, named);
+  }
+
+  /**
+   * A storage picks a name that it does not have, but the guest may still name a missing volume so,
+   * such as one that stayed on a failed node. The new volume must not be taken for that one.
+   */
+  private Volume withUnreferencedName(Volume made, VmId vmid, VolumeUsage named)
+      throws IOException {
+    VolumeId id = made.id();
+    if (named.of(id).isEmpty()) {
+      return made;
+    }
+    Storage storage = storage(id.storage());
+    List<String> taken = new ArrayList<>(named.fileNames());
+    storage.list().forEach(volume -> taken.add(volume.id().name().replaceFirst(".*/", "")));
+    String name =
+        id.name()
+            .replaceFirst(
+                "-disk-[0-9]+(?=(\\.\\w+)?$)", "-disk-" + DirectoryLayout.nextDisk(vmid, taken));
+    return storage.renamed(id, new VolumeId(id.storage(), name));
   }
 
   /**
@@ -211,8 +233,13 @@ public final class Storages {
 
   /** Who uses which volume, according to the guests' configurations as they are now. */
   public VolumeUsage usage() throws IOException {
+    return usage(guest -> true);
+  }
+
+  private VolumeUsage usage(Predicate<VmId> guests) throws IOException {
     StorageConfig config = config();
-    return new VolumeUsage(etcPve.resolve("nodes"), node, config, new Aliases(config, new Node()));
+    return new VolumeUsage(
+        etcPve.resolve("nodes"), guests, node, config, new Aliases(config, new Node()));
   }
 
   private final class Node implements Aliases.Host {
@@ -305,7 +332,8 @@ public final class Storages {
   public Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
     require("reassign", disk, NO_EXEMPTION);
     new VolumeChains(this).require(VolumeChains.Operation.REASSIGN, disk);
-    return storage(disk.storage()).give(disk, to);
+    VolumeUsage named = usage(to::equals);
+    return withUnreferencedName(storage(disk.storage()).give(disk, to), to, named);
   }
 
   /** As {@link Storage#link}. */

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,11 +46,14 @@ final class GuestReferences {
    * @param nodes normally {@code /etc/pve/nodes}
    * @throws IOException when a configuration cannot be read, so that its volumes are unknown
    */
-  static List<Reference> read(Path nodes) throws IOException {
+  static List<Reference> read(Path nodes, Predicate<VmId> guests) throws IOException {
     List<Reference> references = new ArrayList<>();
     Set<GuestFile> done = new HashSet<>();
     for (int pass = 0; pass < MAX_PASSES; pass++) {
-      List<GuestFile> unread = files(nodes).stream().filter(file -> !done.contains(file)).toList();
+      List<GuestFile> unread =
+          files(nodes).stream()
+              .filter(file -> guests.test(file.guest()) && !done.contains(file))
+              .toList();
       if (unread.isEmpty()) {
         return references;
       }

@@ -27,11 +27,13 @@ public final class VolumeUsage {
 
   /**
    * @param nodes normally {@code /etc/pve/nodes}
+   * @param guests whose configurations are read
    * @throws IOException when a configuration cannot be read
    */
-  public VolumeUsage(Path nodes, NodeName node, StorageConfig config, Aliases aliases)
+  public VolumeUsage(
+      Path nodes, Predicate<VmId> guests, NodeName node, StorageConfig config, Aliases aliases)
       throws IOException {
-    this.references = GuestReferences.read(nodes);
+    this.references = GuestReferences.read(nodes, guests);
     this.node = node;
     this.config = config;
     this.aliases = aliases;
@@ -57,6 +59,11 @@ public final class VolumeUsage {
   public Optional<Reference> first(VolumeId volume, Predicate<Reference> exempt)
       throws IOException {
     return of(volume).stream().filter(exempt.negate()).findFirst();
+  }
+
+  /** The last part of each volume id and path that was read, {@code vm-100-disk-0.raw}. */
+  public List<String> fileNames() {
+    return references.stream().map(one -> one.target().replaceFirst(".*[:/]", "")).toList();
   }
 
   /** Whether both ids are one volume. */
