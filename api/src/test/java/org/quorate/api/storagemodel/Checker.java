@@ -1,0 +1,269 @@
+package org.quorate.api.storagemodel;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.TreeMap;
+import java.util.Optional;
+import java.time.Duration;
+import java.time.Instant;
+/** Compares an observation with the model; throws at the first broken {@link Invariant}. */
+record Checker(Model model, Observation seen, Statistics statistics) {
+  /** The jobs run daily. */
+  private static final Duration PERIOD = Duration.ofHours(25);
+
+  void check() {
+    statistics.require(
+        Invariant.CONFIGURATION,
+        seen.guests().keySet().equals(model.guests.keySet()),
+        "the guests are %s, expected %s",
+        seen.guests().keySet(),
+        model.guests.keySet());
+    model.guests.forEach((vmid, guest) -> checkGuest(guest, seen.guests().get(vmid)));
+    checkNothingShared();
+    model.guests.forEach((vmid, guest) -> checkUnused(guest, seen.guests().get(vmid)));
+    seen.jobs().forEach(this::checkJob);
+    model.guests.forEach((vmid, guest) -> checkForecast(guest, seen.guests().get(vmid)));
+    model.guests.forEach(this::checkConflictCopies);
+    checkNoOrphans();
+  }
+
+  private void checkGuest(Model.Guest guest, GuestFile file) {
+    statistics.require(
+        Invariant.CONFIGURATION,
+        file.node().equals(guest.node)
+            && file.disks().keySet().equals(guest.disks.keySet())
+            && file.snapshots().containsAll(certainSnapshots(guest))
+            && !file.values().containsKey("lock"),
+        "VM %d is on %s with %s, snapshots %s and lock %s; expected %s, %s, %s and no lock",
+        file.vmid(),
+        file.node(),
+        file.disks().keySet(),
+        file.snapshots(),
+        file.values().get("lock"),
+        guest.node,
+        guest.disks.keySet(),
+        guest.snapshots.keySet());
+    file.disks()
+        .forEach(
+            (key, volume) -> {
+              Content expected = guest.disks.get(key).content();
+              Optional<Content> actual = seen.content(guest.node, volume);
+              statistics.require(
+                  Invariant.DISK_CONTENT,
+                  actual.equals(Optional.of(expected)),
+                  "%s of VM %d (%s on %s) is %s, expected %s",
+                  key,
+                  file.vmid(),
+                  volume,
+                  guest.node,
+                  describe(actual),
+                  expected);
+            });
+    Map<String, String> qemus = guest.running ? Map.of(guest.node, "running") : Map.of();
+    statistics.require(
+        Invariant.RUN_STATE,
+        seen.qemus().get(file.vmid()).equals(qemus),
+        "the QEMUs of VM %d are %s, expected %s",
+        file.vmid(),
+        seen.qemus().get(file.vmid()),
+        qemus);
+  }
+
+  private static List<String> certainSnapshots(Model.Guest guest) {
+    return guest.snapshots.keySet().stream()
+        .filter(name -> !guest.snapshots.get(name).mayBeLost())
+        .toList();
+  }
+
+  private static String describe(Optional<Content> content) {
+    return content.map(Content::toString).orElse("missing");
+  }
+
+  /** A rescan or a failed move may add unused disks, but only with the guest's own data. */
+  private void checkUnused(Model.Guest guest, GuestFile file) {
+    List<Content> actual = new ArrayList<>();
+    for (Volume volume : file.unused().values()) {
+      Optional<Content> content = seen.content(guest.node, volume);
+      content.ifPresent(actual::add);
+      statistics.require(
+          Invariant.UNUSED_DISK_CONTENT,
+          content.isPresent()
+              ? guest.patterns().containsAll(content.get().patterns())
+              : !guest.failedNode.isEmpty(),
+          "unused disk %s of VM %d is %s, which this guest never wrote",
+          volume,
+          file.vmid(),
+          describe(content));
+    }
+    for (Model.Disk disk : guest.unused) {
+      statistics.require(
+          Invariant.UNUSED_DISK_CONTENT,
+          actual.remove(disk.content()),
+          "VM %d has lost its unused disk %s; it has %s",
+          file.vmid(),
+          disk.content(),
+          file.unused());
+    }
+  }
+
+  private List<Object> place(String node, Volume volume) {
+    return List.of(seen.cluster().pool(node, volume.storage()), volume.name());
+  }
+
+  private void checkNothingShared() {
+    Map<List<Object>, String> users = new HashMap<>();
+    for (GuestFile file : seen.guests().values()) {
+      file.volumes()
+          .forEach(
+              (key, volume) -> {
+                String user = "%s of VM %d (%s)".formatted(key, file.vmid(), volume);
+                String other = users.put(place(file.node(), volume), user);
+                statistics.require(
+                    Invariant.NO_SHARED_VOLUME,
+                    other == null,
+                    "%s and %s are the same volume",
+                    other,
+                    user);
+              });
+    }
+  }
+
+  private void checkJob(Observation.Job job) {
+    Model.Guest guest = model.guests.get(job.vmid());
+    statistics.require(
+        Invariant.JOB_SCHEDULED,
+        job.nextSync() <= Instant.now().plus(PERIOD).getEpochSecond(),
+        "the daily job %s runs next at %s",
+        job.id(),
+        Instant.ofEpochSecond(job.nextSync()));
+    if (!job.ok() || job.removing() || guest.tampered.contains(job.target())) {
+      return;
+    }
+    statistics.require(
+        Invariant.REPLICA_CONTENT,
+        !job.target().equals(job.node()),
+        "job %s is OK with its own node as its target",
+        job.id());
+    List<Model.State> states =
+        guest.history.subList(guest.lastSync.getOrDefault(job.id(), 0), guest.history.size());
+    Map<Volume, String> actual = new HashMap<>();
+    for (Volume volume : states.getFirst().replicated().keySet()) {
+      actual.put(volume, describe(seen.content(job.target(), volume)));
+    }
+    statistics.require(
+        Invariant.REPLICA_CONTENT,
+        states.stream().anyMatch(state -> hasReplica(job.target(), state)),
+        "job %s is OK, but %s has %s; expected %s or a later state",
+        job.id(),
+        job.target(),
+        actual,
+        states.getFirst().replicated());
+  }
+
+  private boolean hasReplica(String node, Model.State state) {
+    return state.replicated().entrySet().stream()
+        .allMatch(disk -> seen.content(node, disk.getKey()).equals(Optional.of(disk.getValue())));
+  }
+
+  private void checkForecast(Model.Guest guest, GuestFile file) {
+    String target = seen.restarts().get(file.vmid());
+    if (target != null && !guest.tampered.contains(target)) {
+      Map<String, Content> there = new TreeMap<>();
+      seen.localDisks(file)
+          .forEach(
+              (key, volume) -> {
+                Optional<Content> content = seen.content(target, volume);
+                statistics.require(
+                    Invariant.FORECAST_RIGHT,
+                    content.isPresent()
+                        && content.get().size() == guest.disks.get(key).content().size(),
+                    "the forecast restarts VM %d on %s, where %s (%s) is %s; the guest has %s",
+                    file.vmid(),
+                    target,
+                    key,
+                    volume,
+                    describe(content),
+                    guest.disks.get(key).content());
+                there.put(key, content.orElseThrow());
+              });
+      statistics.require(
+          Invariant.FORECAST_RIGHT,
+          guest.had(there),
+          "the forecast restarts VM %d on %s from %s, which never was a state of this guest",
+          file.vmid(),
+          target,
+          there);
+    }
+    boolean replicable =
+        !seen.localDisks(file).isEmpty()
+            && seen.localDisks(file).equals(seen.replicatedDisks(file))
+            && !file.isTemplate()
+            && !file.uses(Storage.BOTH);
+    if (replicable && !guest.replicas.isEmpty() && seen.cluster().nodesOn().size() == 3) {
+      String newest = guest.replicas.getLast();
+      statistics.require(
+          Invariant.NEWEST_REPLICA,
+          target != null
+              && (guest.tampered.contains(target)
+                  || seen.localDisks(file).values().stream()
+                      .allMatch(disk -> seen.content(target, disk).equals(seen.content(newest, disk)))),
+          "the forecast restarts VM %d on %s, but its newest replica is on %s",
+          file.vmid(),
+          target == null ? "no node" : target,
+          newest);
+    }
+  }
+
+  private void checkConflictCopies(int vmid, Model.Guest guest) {
+    for (Model.Unreplicated data : guest.unreplicated) {
+      statistics.require(
+          Invariant.CONFLICT_COPY,
+          seen.volumes(data.node(), data.storage()).containsValue(data.content()),
+          "%s no longer has %s, which VM %d wrote there before it failed over",
+          data.node(),
+          data.content(),
+          vmid);
+    }
+  }
+
+  private void checkNoOrphans() {
+    Set<List<Object>> allowed = new HashSet<>();
+    for (GuestFile file : seen.guests().values()) {
+      file.named().forEach(volume -> allowed.add(place(file.node(), volume)));
+    }
+    model.leftBehind.forEach(left -> allowed.add(place(left.node(), left.volume())));
+    for (String node : seen.cluster().nodesOn()) {
+      for (Storage storage : List.of(Storage.TANK, Storage.POND, Storage.NAS, Storage.BOTH)) {
+        for (String name : seen.volumes(node, storage).keySet()) {
+          Volume volume = new Volume(storage, name);
+          statistics.require(
+              Invariant.NO_ORPHAN,
+              allowed.contains(place(node, volume))
+                  || name.contains("-conflict-")
+                  || mayBeReplica(node, volume),
+              "nothing refers to %s on %s",
+              volume,
+              node);
+        }
+      }
+    }
+  }
+
+  /** After a sync, a replica has no other disks than the guest, and nothing is half transferred. */
+  private boolean mayBeReplica(String node, Volume volume) {
+    for (int vmid : Command.VMIDS) {
+      if (volume.name().contains("-" + vmid + "-") && seen.cluster().isLocal(volume.storage())) {
+        Model.Guest guest = model.guests.get(vmid);
+        if (guest != null && guest.replicas.contains(node)) {
+          return seen.guests().get(vmid).named().contains(volume);
+        }
+        return seen.hasJob(vmid) && (guest == null || !guest.node.equals(node));
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,108 @@
+package org.quorate.api.storagemodel;
+
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.function.Consumer;
+import org.quorate.api.Verb;
+/**
+ * What an operation is planned from: the command, and the state before it.
+ *
+ * @param pattern one that no write of this sequence has used
+ */
+record Context(Command command, TestCluster cluster, Model model, Observation seen, int pattern) {
+  int vmid() {
+    return command.vmid();
+  }
+
+  Model.Guest guest() {
+    return model.guests.get(vmid());
+  }
+
+  GuestFile file() {
+    return seen.guests().get(vmid());
+  }
+
+  /** Whether the command's guest exists on a node that is on. */
+  boolean isAvailable() {
+    return guest() != null && cluster.isOn(guest().node);
+  }
+
+  /** The same for a guest that is no template. */
+  boolean isRegular() {
+    return isAvailable() && !file().isTemplate();
+  }
+
+  boolean hasDisk() {
+    return isRegular() && guest().disks.containsKey(command.disk());
+  }
+
+  /** The pool of the command's storage on a node. */
+  Pool pool(String node) {
+    return cluster.pool(node, command.storage());
+  }
+
+  /** The command's format, or raw where the storage has no other. */
+  String format() {
+    boolean files = command.storage() != Storage.TANK || cluster.kind() == StorageKind.DIR;
+    return files && command.qcow2() ? "qcow2" : "raw";
+  }
+
+  /** The option value that allocates a disk of 1 MiB. */
+  String newDisk(String key) {
+    boolean excluded = !key.equals("scsi0") && command.chance("replicate=0", 15);
+    return command.storage() + ":0.0009,format=" + format() + (excluded ? ",replicate=0" : "");
+  }
+
+  /** A random write of the fresh pattern to one of the guest's disks. */
+  Content.Write randomWrite(String key) {
+    int size = guest().disks.get(key).content().size();
+    int blocks = 1 + command.choose("length", command.chance("long", 30) ? size : 4);
+    return new Content.Write(pattern, command.choose("offset", size - blocks + 1), blocks);
+  }
+
+  /** Options from alternating names and values. */
+  static Map<String, String> options(Object... pairs) {
+    Map<String, String> options = new LinkedHashMap<>();
+    for (int i = 0; i < pairs.length; i += 2) {
+      Object value = pairs[i + 1] instanceof Boolean flag ? (flag ? 1 : 0) : pairs[i + 1];
+      options.put((String) pairs[i], value.toString());
+    }
+    return options;
+  }
+
+  /** Plans a call of the API, during which the node's daemon may be killed. */
+  Plan call(String node, String line, Verb verb, String path, Map<String, String> options) {
+    StringBuilder text = new StringBuilder(line);
+    options.forEach(
+        (name, value) -> {
+          if (!GuestOperations.BOILERPLATE.contains(name)) {
+            text.append(" --").append(name).append(' ').append(value);
+          }
+        });
+    return new Plan(node, text.toString(), () -> cluster.call(node, verb, path, options))
+        .under(Fault.KILLED_DAEMON);
+  }
+
+  /** Plans a {@code qm} command on the command's guest. */
+  Plan qm(String subcommand, Verb verb, String path, Map<String, String> options) {
+    String node = guest().node;
+    String line = "qm " + (subcommand.contains("%d") ? subcommand : subcommand + " %d");
+    return call(
+        node, line.formatted(vmid()), verb, "/nodes/" + node + "/qemu/" + vmid() + path, options);
+  }
+
+  /** A change of the command's guest in a model. */
+  Consumer<Model> change(Consumer<Model.Guest> change) {
+    return changed -> change.accept(changed.guests.get(vmid()));
+  }
+
+  /** For commands after which the product may rightly distrust the guest's replicas. */
+  Consumer<Model> invalidateReplicas() {
+    return change(guest -> guest.replicas.clear());
+  }
+
+  /** Archives and replicas are told apart by their time in whole seconds. */
+  static void awaitNextSecond() throws InterruptedException {
+    Thread.sleep(1001 - System.currentTimeMillis() % 1000);
+  }
+}

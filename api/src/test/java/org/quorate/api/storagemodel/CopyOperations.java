@@ -1,0 +1,207 @@
+package org.quorate.api.storagemodel;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Optional;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+import org.quorate.api.Verb;
+import static org.quorate.api.storagemodel.Context.options;
+
+/** Snapshots, clones and backups. */
+final class CopyOperations {
+  private static final List<String> SNAPSHOTS = List.of("one", "two");
+
+  private CopyOperations() {}
+
+  static Optional<Plan> snapshot(Context c) {
+    String name = c.command().pick("name", SNAPSHOTS);
+    if (!c.isRegular() || c.file().snapshots().contains(name)) {
+      return Optional.empty();
+    }
+    boolean capable =
+        c.file().disks().values().stream()
+            .allMatch(
+                volume ->
+                    volume.name().endsWith(".qcow2")
+                        || !volume.name().endsWith(".raw") && c.cluster().kind() != StorageKind.LVM);
+    if (!capable && c.command().chance("pointless", 90)) {
+      return Optional.empty();
+    }
+    return c.qm("snapshot", Verb.POST, "/snapshot", options("snapname", name))
+        .effect(
+            c.change(
+                guest -> {
+                  guest.snapshots.remove(name);
+                  guest.snapshots.put(name, new Model.Snapshot(Map.copyOf(guest.disks), false));
+                }))
+        .variant(c.guest().running ? "live" : "stopped")
+        .mustSucceedIf(capable)
+        .planned();
+  }
+
+  private static Optional<String> existingSnapshot(Context c) {
+    String name = c.command().pick("name", SNAPSHOTS);
+    return Optional.of(name)
+        .filter(any -> c.isAvailable() && c.guest().snapshots.containsKey(name))
+        .filter(any -> c.file().snapshots().contains(name));
+  }
+
+  static Optional<Plan> rollback(Context c) {
+    return existingSnapshot(c).map(name -> rollback(c, name));
+  }
+
+  private static Plan rollback(Context c, String name) {
+    Model.Snapshot snapshot = c.guest().snapshots.get(name);
+    boolean newest = List.copyOf(c.guest().snapshots.keySet()).getLast().equals(name);
+    Set<Integer> restored =
+        snapshot.disks().values().stream().map(Model.Disk::id).collect(Collectors.toSet());
+    return c.qm("rollback %d " + name, Verb.POST, "/snapshot/" + name + "/rollback", options())
+        .onAttempt(c.invalidateReplicas())
+        .effect(
+            c.change(
+                guest -> {
+                  guest.running = false;
+                  guest.unused.addAll(guest.disks.values());
+                  guest.unused.removeIf(disk -> restored.contains(disk.id()));
+                  guest.disks.clear();
+                  guest.disks.putAll(snapshot.disks());
+                }))
+        .mustSucceedIf(
+            !snapshot.mayBeLost()
+                && !c.file().isTemplate()
+                && (newest || c.cluster().kind() != StorageKind.ZFS))
+        .repeatable();
+  }
+
+  static Optional<Plan> deleteSnapshot(Context c) {
+    return existingSnapshot(c)
+        .map(
+            name ->
+                c.qm("delsnapshot %d " + name, Verb.DELETE, "/snapshot/" + name, options())
+                    .effect(c.change(guest -> guest.snapshots.remove(name)))
+                    .mustSucceedIf(!c.file().isTemplate()));
+  }
+
+  static Optional<Plan> cloneGuest(Context c) {
+    int newId = c.command().other();
+    if (!c.isAvailable() || c.model().guests.containsKey(newId) || c.guest().running) {
+      return Optional.empty();
+    }
+    String node = c.guest().node;
+    boolean linked = c.file().isTemplate() && c.command().chance("linked", 75);
+    Optional<String> snapshot = existingSnapshot(c).filter(name -> !linked);
+    Map<String, String> options = options("newid", newId);
+    if (!linked) {
+      options.putAll(options("full", true, "storage", c.command().storage(), "format", c.format()));
+    }
+    snapshot.ifPresent(name -> options.put("snapname", name));
+    Optional<Model.Snapshot> state = snapshot.map(c.guest().snapshots::get);
+    Map<String, Model.Disk> disks = state.map(Model.Snapshot::disks).orElse(c.guest().disks);
+    return c.qm("clone", Verb.POST, "/clone", options)
+        .effect(model -> model.create(newId, node, disks))
+        .variant(linked ? "linked" : snapshot.isPresent() ? "snapshot" : "full")
+        .writesTo(c.pool(node))
+        .mustSucceedIf(!linked && state.filter(Model.Snapshot::mayBeLost).isEmpty())
+        .planned();
+  }
+
+  static Optional<Plan> backup(Context c) {
+    if (!c.isAvailable()) {
+      return Optional.empty();
+    }
+    String node = c.guest().node;
+    Map<String, String> options = options("vmid", c.vmid(), "storage", Storage.NAS, "remove", 0);
+    if (c.command().chance("compress", 30)) {
+      options.put("compress", "zstd");
+    }
+    List<String> before = archives(c);
+    Plan call = c.call(node, "vzdump " + c.vmid(), Verb.POST, "/nodes/" + node + "/vzdump", options);
+    Plan.Action action =
+        () -> {
+          if (!before.isEmpty()) {
+            Context.awaitNextSecond();
+          }
+          call.action.run();
+        };
+    Map<String, Model.Disk> disks = Map.copyOf(c.guest().disks);
+    return new Plan(node, call.text, action)
+        // An archive that a failed backup leaves under its final name must be restorable, too.
+        .onAttempt(
+            model ->
+                archives(c).stream()
+                    .filter(file -> !before.contains(file))
+                    .forEach(file -> model.archives.add(new Model.Archive(file, disks, false))))
+        .variant(c.guest().running ? "live" : "stopped")
+        .under(Fault.KILLED_DAEMON)
+        .writesTo(c.cluster().pool(node, Storage.NAS))
+        .mustSucceedIf(true)
+        .planned();
+  }
+
+  private static List<String> archives(Context c) {
+    try {
+      return Host.list(c.cluster().backupDirectory()).stream()
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.matches("vzdump-qemu-" + c.vmid() + "-.*\\.tar"))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static Optional<Plan> damageArchive(Context c) {
+    if (c.model().archives.isEmpty()) {
+      return Optional.empty();
+    }
+    int index = c.command().choose("archive", c.model().archives.size());
+    Model.Archive archive = c.model().archives.get(index);
+    Path file = c.cluster().backupDirectory().resolve(archive.file());
+    int percent = c.command().choose("position", 100);
+    Plan.Action damage =
+        () -> {
+          try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            byte[] garbage = "damaged ".repeat(64).getBytes(StandardCharsets.US_ASCII);
+            out.write(ByteBuffer.wrap(garbage), out.size() * percent / 100);
+            out.force(true);
+          }
+        };
+    String text = "# overwrite 512 bytes at %d %% of ARCHIVE%d".formatted(percent, index);
+    return new Plan(c.cluster().nodesOn().getFirst(), text, damage)
+        .effect(
+            model ->
+                model.archives.set(index, new Model.Archive(archive.file(), archive.disks(), true)))
+        .planned();
+  }
+
+  /** A damaged archive may be restored only if the damage missed everything that matters. */
+  static Optional<Plan> restore(Context c) {
+    boolean replace = c.guest() != null;
+    String node = replace ? c.guest().node : c.command().node();
+    if (c.model().archives.isEmpty() || !c.cluster().isOn(node) || replace && c.guest().running) {
+      return Optional.empty();
+    }
+    int index = c.command().choose("archive", c.model().archives.size());
+    Model.Archive archive = c.model().archives.get(index);
+    Map<String, String> options =
+        options("vmid", c.vmid(), "archive", "nas:backup/" + archive.file());
+    options.putAll(options("storage", c.command().storage(), "force", replace));
+    String line = "qmrestore ARCHIVE" + index + " " + c.vmid();
+    return c.call(node, line, Verb.POST, "/nodes/" + node + "/qemu", options)
+        .onAttempt(replace ? c.invalidateReplicas() : model -> {})
+        .effect(model -> model.create(c.vmid(), node, archive.disks()))
+.effect(c.change(guest -> guest.inherited.addAll(replace ? c.guest().patterns() : Set.of())))
+        .variant(archive.damaged() ? "damaged" : replace ? "replace" : "new")
+        .writesTo(c.pool(node))
+        .mustBeRefusedIf(replace && c.file().isSet("protection"))
+        .mustSucceedIf(!archive.damaged() && !(replace && c.file().isTemplate()))
+        .planned();
+  }
+}

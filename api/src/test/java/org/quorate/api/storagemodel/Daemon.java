@@ -1,0 +1,241 @@
+package org.quorate.api.storagemodel;
+
+import java.util.stream.Stream;
+import java.util.List;
+import java.util.Set;
+import java.util.Arrays;
+import java.util.Objects;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.json.JsonMapper;
+import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
+import org.quorate.api.Dispatcher;
+import org.quorate.api.OnBehalf;
+import org.quorate.api.OtherNodes;
+import org.quorate.api.Page;
+import org.quorate.api.Request;
+import org.quorate.api.TaskBody;
+import org.quorate.api.TaskLog;
+import org.quorate.api.Tasks;
+import org.quorate.api.replication.ManualScheduler;
+import org.quorate.model.NodeName;
+import org.quorate.model.UserId;
+import org.quorate.model.Upid;
+/**
+ * One life of a node's API daemon, inside the test's process.
+ *
+ * <p>A killed daemon must run no {@code finally} block. So each of its threads stops for good at
+ * its next checkpoint (a line of a task's log, a look at the clock, a call between nodes), and its
+ * lock directory becomes unusable, which keeps its background work away from the guests.
+ */
+final class Daemon implements OtherNodes, InstantSource {
+  static final int CONNECT_FAILED = 595;
+  static final int ANSWER_FAILED = 596;
+
+  /** Threads that have no checkpoint ahead get this long to end before the next daemon starts. */
+  private static final Duration DRAIN_LIMIT = Duration.ofSeconds(30);
+
+  private final String node;
+  private final TestCluster cluster;
+  private final Path locks;
+  private final ThreadGroup threads;
+  private final Set<Thread> stopped = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Object> death = new CompletableFuture<>();
+  private final NodeApi api;
+
+  Daemon(String node, TestCluster cluster) throws IOException {
+    this.node = node;
+    this.cluster = cluster;
+    locks = Files.createTempDirectory(cluster.runDirectory(node).getParent(), "locks");
+    threads = new ThreadGroup(node);
+    api = NodeApi.of(this, cluster);
+  }
+
+  /** Recovers from what the previous daemon left, as every daemon does when it starts. */
+  void adopt() {
+    execute(
+        () -> {
+          api.guests().adopt((vmid, what) -> cluster.log(node, "VM " + vmid + ": " + what));
+          return null;
+        });
+  }
+
+  String node() {
+    return node;
+  }
+
+  Path locks() {
+    return locks;
+  }
+
+  ManualScheduler scheduler() {
+    return api.scheduler();
+  }
+
+  /**
+   * Answers a request; a task runs to its end first.
+   *
+   * @throws ApiException if the request or its task fails, or the daemon dies
+   */
+  Object answer(Request request) {
+    Tasks tasks =
+        (type, id, user, body) -> {
+          runTask(body);
+          return new Upid(new NodeName(node), 1, 1, 1, type, id, user.toString());
+        };
+    Dispatcher dispatcher =
+        new Dispatcher(new NodeName(node), api.table(), tasks, this, OnBehalf.NOBODY);
+    Object answer = execute(() -> dispatcher.answer(request));
+    JsonMapper json = JsonMapper.shared();
+    return answer instanceof Page
+        ? answer
+        : json.readValue(json.writeValueAsBytes(answer), Object.class);
+  }
+
+  private void runTask(TaskBody body) {
+    try {
+      body.run(
+          new TaskLog() {
+            @Override
+            public void line(String text) {
+              cluster.log(node, text);
+              checkpoint();
+            }
+
+            @Override
+            public void warn(String text) {
+              line("WARN: " + text);
+            }
+          });
+    } catch (Exception failed) {
+      throw ApiException.failed(Objects.toString(failed.getMessage(), failed.toString()));
+    }
+  }
+
+  /** Runs work on a thread of this daemon and waits for it, or for the daemon's death. */
+  Object execute(Callable<Object> work) {
+    if (isDead()) {
+      throw new ApiException(CONNECT_FAILED, node + ": connection refused");
+    }
+    CompletableFuture<Object> result = new CompletableFuture<>();
+    Thread thread =
+        Thread.ofPlatform()
+            .group(threads)
+            .daemon()
+            .start(
+                () -> {
+                  try {
+                    result.complete(work.call());
+                  } catch (Throwable failed) {
+                    result.completeExceptionally(failed);
+                  }
+                });
+    try {
+      return CompletableFuture.anyOf(result, death).get(Host.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof ApiException known
+          ? known
+          : new IllegalStateException(failed.getCause());
+    } catch (TimeoutException hangs) {
+      throw new IllegalStateException(node + " hangs at " + List.of(thread.getStackTrace()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(ANSWER_FAILED, "interrupted");
+    }
+  }
+
+  @Override
+  public Object ask(NodeName other, Request request) {
+    checkpoint();
+    Daemon peer = cluster.daemon(other.value());
+    cluster.faults().checkpoint(peer);
+    if (cluster.faults().dropsCall()) {
+      throw new ApiException(CONNECT_FAILED, other + ": no route to host");
+    }
+    Caller caller = new Caller(UserId.ROOT, cluster.address(node), null, null, true, true);
+    Object answer;
+    try {
+      answer = peer.answer(new Request(request.verb(), request.path(), request.parameters(), caller));
+    } finally {
+      cluster.faults().checkpoint(peer);
+      checkpoint();
+    }
+    if (peer.isDead() || cluster.faults().dropsCall()) {
+      throw new ApiException(ANSWER_FAILED, other + ": connection reset");
+    }
+    return answer;
+  }
+
+  @Override
+  public Instant instant() {
+    checkpoint();
+    return Instant.now().plus(cluster.faults().clockOffset());
+  }
+
+  private void checkpoint() {
+    stopIfDead();
+    cluster.faults().checkpoint(this);
+    stopIfDead();
+  }
+
+  void stopIfDead() {
+    while (isDead()) {
+      stopped.add(Thread.currentThread());
+      var unused = Thread.interrupted();
+      LockSupport.park();
+    }
+  }
+
+  boolean isDead() {
+    return death.isDone();
+  }
+
+  /** A thread that is stopped cannot close its connection to a QEMU, as a real death would. */
+  boolean canBeKilled() {
+    return !isDead()
+        && Command.VMIDS.stream()
+            .flatMap(vmid -> cluster.qemu(node, vmid).stream())
+            .allMatch(RunningGuest::isMonitorFree);
+  }
+
+  synchronized void kill() {
+    if (death.completeExceptionally(new ApiException(ANSWER_FAILED, node + ": daemon killed"))) {
+      try {
+        Files.move(locks, Path.of(locks + "-dead"));
+        Files.createFile(locks);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /** Waits until no thread of this daemon works any more. */
+  void drain() throws InterruptedException {
+    long end = System.nanoTime() + DRAIN_LIMIT.toNanos();
+    while (isWorking() && System.nanoTime() < end) {
+      Thread.sleep(2);
+    }
+  }
+
+  private boolean isWorking() {
+    Thread[] all = new Thread[threads.activeCount() + 8];
+    return Arrays.stream(all, 0, threads.enumerate(all)).anyMatch(one -> !stopped.contains(one) && !isIdleInPool(one));
+  }
+
+  private static boolean isIdleInPool(Thread thread) {
+    return Stream.of(thread.getStackTrace()).anyMatch(at -> at.getMethodName().equals("getTask"));
+  }
+}

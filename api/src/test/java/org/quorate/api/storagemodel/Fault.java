@@ -1,0 +1,20 @@
+package org.quorate.api.storagemodel;
+
+/** What goes wrong during one command. */
+enum Fault {
+  NONE,
+  /** The storage that the command writes to has little free space. */
+  FULL_STORAGE,
+  /** That storage reports free space, accepts writes, and fails to write them back. */
+  WRITE_ERRORS,
+  /** The daemon that runs the command is killed at a checkpoint, and restarted. */
+  KILLED_DAEMON,
+  /** The same for the daemon of the node that it calls. */
+  KILLED_PEER,
+  /** From a checkpoint on, some calls between nodes or their answers are lost. */
+  UNREACHABLE_PEER,
+  /** The nodes' clocks are days ahead during the command, and are then set back. */
+  CLOCK_AHEAD,
+  /** The running guest writes to a disk at a checkpoint. The command must cope with that. */
+  CONCURRENT_WRITE
+}

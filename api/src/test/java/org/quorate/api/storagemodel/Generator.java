@@ -1,0 +1,66 @@
+package org.quorate.api.storagemodel;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.SplittableRandom;
+/**
+ * The endless list of commands of a seed. Each seed leaves out some operations, storages and faults
+ * and stresses others (swarm testing): long chains of related commands are too rare otherwise.
+ */
+final class Generator {
+  private final long seed;
+  private final List<Operation> operations = new ArrayList<>();
+  private final List<Storage> storages = new ArrayList<>();
+  private final List<Integer> vmids = new ArrayList<>(Command.VMIDS);
+  private final List<Fault> faults = new ArrayList<>();
+  private final int qcow2Percent;
+  private final int faultPercent;
+
+  Generator(long seed) {
+    this.seed = seed;
+    SplittableRandom random = new SplittableRandom(seed);
+    boolean replication = random.nextInt(3) > 0;
+    for (Operation operation : Operation.values()) {
+      int factor =
+          switch (operation.group) {
+            case BASIC -> 2;
+            case REPLICATION -> replication ? 2 + random.nextInt(2) : 0;
+            case OPTIONAL -> List.of(0, 1, 2, replication ? 3 : 5).get(random.nextInt(4));
+          };
+      operations.addAll(Collections.nCopies(operation.weight * factor, operation));
+    }
+    storages.addAll(Collections.nCopies(6, Storage.TANK));
+    for (Storage storage : List.of(Storage.POND, Storage.POND, Storage.NAS)) {
+      storages.addAll(Collections.nCopies(random.nextInt(3), storage));
+    }
+    for (Storage storage : List.of(Storage.BOTH, Storage.TWIN)) {
+      storages.addAll(Collections.nCopies(random.nextInt(6) == 0 ? 2 : 0, storage));
+    }
+    vmids.addAll(Collections.nCopies(random.nextInt(8), Command.VMIDS.getFirst()));
+    for (Fault fault : Fault.values()) {
+      faults.addAll(Collections.nCopies(fault == Fault.NONE ? 1 : random.nextInt(4), fault));
+    }
+    qcow2Percent = List.of(0, 50, 100, 100).get(random.nextInt(4));
+    faultPercent = List.of(0, 20, 40, 60).get(random.nextInt(4));
+  }
+
+  Command command(int index) {
+    SplittableRandom random = new SplittableRandom(new SplittableRandom(seed).nextLong() + index);
+    return new Command(
+        index,
+        pick(random, operations),
+        pick(random, vmids),
+        pick(random, Command.VMIDS),
+        pick(random, TestCluster.NODES),
+        pick(random, Command.DISKS),
+        pick(random, storages),
+        random.nextInt(100) < qcow2Percent,
+        random.nextLong(),
+        random.nextInt(100) < faultPercent ? pick(random, faults) : Fault.NONE);
+  }
+
+  private static <T> T pick(SplittableRandom random, List<T> from) {
+    return from.get(random.nextInt(from.size()));
+  }
+}

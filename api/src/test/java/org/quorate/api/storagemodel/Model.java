@@ -1,0 +1,166 @@
+package org.quorate.api.storagemodel;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.TreeMap;
+import java.util.LinkedHashMap;
+import java.util.stream.Stream;
+/** What must be true of the cluster, derived from the commands alone. */
+final class Model {
+  /**
+   * @param id stays the same when the disk is moved, renamed or rolled back
+   */
+  record Disk(int id, Content content) {}
+
+  /**
+   * @param mayBeLost whether the guest failed over since, which may leave snapshots behind
+   */
+  record Snapshot(Map<String, Disk> disks, boolean mayBeLost) {}
+
+  /** The attached disks of a guest after some step, and those of them that a job copies. */
+  record State(List<Disk> disks, Map<Volume, Content> replicated) {}
+
+  record Archive(String file, Map<String, Disk> disks, boolean damaged) {}
+
+  /** A volume on one node. */
+  record Located(String node, Volume volume) {}
+
+  /** Data that only a failed node has: the guest went on from an older replica. */
+  record Unreplicated(String node, Storage storage, Content content) {}
+
+  /** One guest from its creation to its end; the next guest with the same id is another one. */
+  static final class Guest {
+    String node;
+    boolean running;
+    final Map<String, Disk> disks = new TreeMap<>();
+    final List<Disk> unused = new ArrayList<>();
+
+    /** Oldest first. */
+    final Map<String, Snapshot> snapshots = new LinkedHashMap<>();
+
+    /** Its state after each step. */
+    final List<State> history = new ArrayList<>();
+
+    /** For each job, the index in {@link #history} that its replica must at least have reached. */
+    final Map<String, Integer> lastSync = new HashMap<>();
+
+    /**
+     * The nodes that certainly have a usable replica, newest last. Every command that may
+     * invalidate a replica empties it.
+     */
+    final List<String> replicas = new ArrayList<>();
+
+    /** Nodes whose replica the test removed, until the product has had a chance to notice. */
+    final Set<String> tampered = new HashSet<>();
+
+    final List<Unreplicated> unreplicated = new ArrayList<>();
+
+    /** The patterns of the guest that it was restored over, whose other disks stay as unused. */
+    final Set<Integer> inherited = new HashSet<>();
+
+    /** The node of its last failover's origin; empty if it never failed over. */
+    String failedNode = "";
+
+    Guest(String node) {
+      this.node = node;
+    }
+
+    Guest copy() {
+      Guest copy = new Guest(node);
+      copy.running = running;
+      copy.disks.putAll(disks);
+      copy.unused.addAll(unused);
+      copy.snapshots.putAll(snapshots);
+      copy.history.addAll(history);
+      copy.lastSync.putAll(lastSync);
+      copy.replicas.addAll(replicas);
+      copy.tampered.addAll(tampered);
+      copy.unreplicated.addAll(unreplicated);
+      copy.inherited.addAll(inherited);
+ copy.failedNode = failedNode;
+      return copy;
+    }
+
+    void write(String key, Content.Write write) {
+      Disk disk = disks.get(key);
+      disks.put(key, new Disk(disk.id(), disk.content().with(write)));
+    }
+
+    /** The patterns that its disks ever had. */
+    Set<Integer> patterns() {
+      Set<Integer> patterns = new HashSet<>(inherited);
+      Stream.concat(history.stream().flatMap(state -> state.disks().stream()), unused.stream())
+          .distinct()
+          .forEach(disk -> patterns.addAll(disk.content().patterns()));
+      return patterns;
+    }
+
+    /**
+     * Whether one earlier state had all of these contents.
+     *
+     * @param contents by the option that each disk has now
+     */
+    boolean had(Map<String, Content> contents) {
+      List<Disk> wanted = new ArrayList<>();
+      contents.forEach((key, content) -> wanted.add(new Disk(disks.get(key).id(), content)));
+      return history.stream().anyMatch(state -> state.disks().containsAll(wanted));
+    }
+  }
+
+  final Map<Integer, Guest> guests = new TreeMap<>();
+  final List<Archive> archives = new ArrayList<>();
+
+  /** Volumes that the product is documented to leave, such as a failed node's disks. */
+  final Set<Located> leftBehind = new HashSet<>();
+
+  private int lastDiskId;
+
+  Model copy() {
+    Model copy = new Model();
+    guests.forEach((vmid, guest) -> copy.guests.put(vmid, guest.copy()));
+    copy.archives.addAll(archives);
+    copy.leftBehind.addAll(leftBehind);
+    copy.lastDiskId = lastDiskId;
+    return copy;
+  }
+
+  Disk newDisk(Content content) {
+    return new Disk(++lastDiskId, content);
+  }
+
+  /** Adds a new, stopped guest with copies of these disks, in place of any with that id. */
+  void create(int vmid, String node, Map<String, Disk> disks) {
+    Guest guest = new Guest(node);
+    disks.forEach((key, disk) -> guest.disks.put(key, newDisk(disk.content())));
+    guests.put(vmid, guest);
+  }
+
+  /** Appends the present state to each guest's history. Only names are taken from what is seen. */
+  void record(Observation seen) {
+    guests.forEach(
+        (vmid, guest) -> {
+          Map<Volume, Content> replicated = new HashMap<>();
+          GuestFile file = seen.guests().get(vmid);
+          if (file != null && file.disks().keySet().equals(guest.disks.keySet())) {
+            seen.replicatedDisks(file)
+                .forEach((key, volume) -> replicated.put(volume, guest.disks.get(key).content()));
+          }
+          guest.history.add(new State(List.copyOf(guest.disks.values()), replicated));
+        });
+  }
+
+  /** Allows the volumes that a node has of a guest id to stay there. */
+  void leaveBehind(Observation seen, String node, int vmid) {
+    for (Storage storage : List.of(Storage.TANK, Storage.POND)) {
+      for (String name : seen.volumes(node, storage).keySet()) {
+        if (name.contains("-" + vmid + "-")) {
+          leftBehind.add(new Located(node, new Volume(storage, name)));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package org.quorate.api.storagemodel;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import org.quorate.api.FileLock;
+import org.quorate.api.MethodSet;
+import org.quorate.api.MethodTable;
+import org.quorate.api.ha.HaRequests;
+import org.quorate.api.ha.HaResources;
+import org.quorate.api.ha.HaInsightMethods;
+import org.quorate.api.overview.ClusterView;
+import org.quorate.api.overview.GuestConfigs;
+import org.quorate.api.qemu.ClusterNodes;
+import org.quorate.api.qemu.QemuMethods;
+import org.quorate.api.qemu.GuestTraces;
+import org.quorate.api.backup.BackupRun;
+import org.quorate.api.backup.BackupMethods;
+import org.quorate.api.sections.SectionFile;
+import org.quorate.api.replication.ReplicationJobs;
+import org.quorate.api.replication.GuestReplicator;
+import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.api.replication.NodeReplicationMethods;
+import org.quorate.api.replication.ReplicaHostMethods;
+import org.quorate.api.replication.ManualScheduler;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.guest.Guests;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.Quorum;
+import org.quorate.storage.node.Storages;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.ServiceId;
+import org.quorate.model.replication.ReplicationJob;
+import org.quorate.ha.files.Tree;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.clusterfs.client.ClusterFsClient;
+/** The product's methods of one node, wired as in {@code ApiDaemon}. */
+record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
+  static NodeApi of(Daemon daemon, TestCluster cluster) throws IOException {
+    NodeName node = new NodeName(daemon.node());
+    Path etcPve = cluster.etcPve();
+    Path run = cluster.runDirectory(daemon.node());
+    Path state = Files.createDirectories(run.resolveSibling("state"));
+    GuestSettings usual = GuestSettings.of(node, etcPve, run).withState(state);
+    GuestSettings settings =
+        new GuestSettings(
+            node,
+            usual.nodes(),
+            usual.run(),
+            daemon.locks(),
+            usual.qemu(),
+            usual.macPrefix(),
+            Host.LIMIT.dividedBy(5),
+            Host.LIMIT,
+            Host.LIMIT,
+            usual.replicas());
+    ClusterView view = view(daemon, cluster);
+    Quorum quorum = Quorum.of(() -> view.info().quorate());
+    Storages storages = new Storages(cluster.storageCfg(daemon.node()), node);
+    Guests guests = new Guests(settings, storages, new ClusterNodes(view, daemon, quorum), quorum);
+    Tree tree = new Tree(etcPve, Tree.LIMIT);
+    FileLock lock = cluster.fileLock();
+    GuestConfigs configs = new GuestConfigs(etcPve);
+    SectionFile jobFile = new SectionFile(tree, lock, ReplicationJob.FILE);
+    ReplicationJobs jobs =
+        new ReplicationJobs(
+            tree,
+            jobFile,
+            node,
+            guests,
+            new GuestReplicator(guests.replication(), configs::datacenterCfg),
+            state,
+            daemon);
+    BackupRun backups =
+        new BackupRun(guests, storages, node, vmid -> false, pool -> List.of(), () -> "", daemon);
+    ClusterFsClient unused = new ClusterFsClient(run.resolve("none"), ClusterFsClient.LIMIT);
+    List<MethodSet> methods =
+        List.of(
+            new QemuMethods(
+                guests,
+                new NotManaged(),
+                sid -> true,
+                configs::datacenterCfg,
+                new GuestTraces(tree, lock)),
+            new BackupMethods(backups, storages, node),
+            new ReplicationMethods(jobFile, places(guests)),
+            new NodeReplicationMethods(jobs),
+            new ReplicaHostMethods(guests.replication()),
+            new HaInsightMethods(
+                HaResources.of(etcPve, run, unused, view), view, InstantSource.system()));
+    return new NodeApi(guests, new MethodTable(methods), new ManualScheduler(jobs));
+  }
+
+  private static ReplicationMethods.Places places(Guests guests) {
+    return new ReplicationMethods.Places() {
+      @Override
+      public Optional<NodeName> of(VmId guest) throws IOException {
+        return Optional.ofNullable(guests.everywhere().get(guest));
+      }
+
+      @Override
+      public boolean isNode(NodeName name) {
+        return TestCluster.NODES.contains(name.value());
+      }
+    };
+  }
+
+  private static ClusterView view(Daemon daemon, TestCluster cluster) {
+    return new ClusterView() {
+      @Override
+      public ClusterInfo info() {
+        daemon.stopIfDead();
+        List<ClusterNode> nodes = new ArrayList<>();
+        for (String name : TestCluster.NODES) {
+          boolean on = cluster.isOn(name);
+          nodes.add(
+              new ClusterNode(new NodeName(name), nodes.size() + 1, on, on, cluster.address(name)));
+        }
+        int id = TestCluster.NODES.indexOf(daemon.node()) + 1;
+        return new ClusterInfo(
+            new NodeName(daemon.node()), id, true, true, true, false, "model", 1, 1, nodes);
+      }
+
+      @Override
+      public Optional<byte[]> published(NodeName node, String key) {
+        return Optional.empty();
+      }
+
+      @Override
+      public List<LogEntry> log(int max) {
+        return List.of();
+      }
+    };
+  }
+
+  /** No HA manager runs: commands act at once, and the test carries out the forecast itself. */
+  private static final class NotManaged implements HaRequests {
+    @Override
+    public boolean managed(ServiceId sid) {
+      return false;
+    }
+
+    @Override
+    public List<String> forget(ServiceId sid) {
+      return List.of();
+    }
+
+    @Override
+    public boolean steered(ServiceId sid) {
+      return false;
+    }
+
+    @Override
+    public Optional<String> obstacle(ServiceId sid) {
+      return Optional.empty();
+    }
+
+    @Override
+    public void request(ServiceId sid, RequestedState state) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void stop(ServiceId sid, int timeoutSeconds) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<String> delay() {
+      return Optional.empty();
+    }
+
+    @Override
+    public List<ServiceId> move(ServiceId sid, NodeName target) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}

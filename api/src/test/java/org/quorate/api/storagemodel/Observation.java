@@ -1,0 +1,189 @@
+package org.quorate.api.storagemodel;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.TreeMap;
+import java.util.Optional;
+import java.util.Objects;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import org.quorate.api.Verb;
+/**
+ * The real state of the cluster after a step.
+ *
+ * @param qemus the status of each QEMU, by guest and node
+ * @param jobs the rows of {@code pvesr status} on the nodes that are on
+ * @param configuredJobs the ids in replication.cfg
+ * @param restarts for each guest, the node where the forecast restarts it if its own node fails
+ */
+record Observation(
+    TestCluster cluster,
+    Map<Integer, GuestFile> guests,
+    Map<Integer, Map<String, String>> qemus,
+    Map<Pool, Map<String, Content>> volumes,
+    List<Job> jobs,
+    Set<String> configuredJobs,
+    Map<Integer, String> restarts) {
+
+  /** A row of {@code pvesr status}; times in seconds since 1970. */
+  record Job(
+      String id, String node, String target, long lastSync, long nextSync, String error, boolean ok, boolean removing) {
+    static Job of(String node, Map<?, ?> row) {
+      long lastSync = number(row, "last_sync");
+      String error = Objects.toString(row.get("error"), "");
+      return new Job(
+          (String) row.get("id"),
+          node,
+          (String) row.get("target"),
+          lastSync,
+          number(row, "next_sync"),
+          error,
+          lastSync > 0 && number(row, "fail_count") == 0 && error.isEmpty(),
+          row.containsKey("remove_job"));
+    }
+
+    private static long number(Map<?, ?> row, String key) {
+      return row.get(key) instanceof Number number ? number.longValue() : 0;
+    }
+
+    int vmid() {
+      return Integer.parseInt(id.split("-")[0]);
+    }
+  }
+
+  static Observation of(TestCluster cluster) throws IOException, InterruptedException {
+    Map<Integer, GuestFile> guests = guests(cluster);
+    Map<Integer, Map<String, String>> qemus = qemus(cluster, guests);
+    Map<Pool, Map<String, Content>> volumes = new HashMap<>();
+    for (String node : TestCluster.NODES) {
+      for (Storage storage : Storage.values()) {
+        Pool pool = cluster.pool(node, storage);
+        if (!volumes.containsKey(pool)) {
+          volumes.put(pool, pool.read());
+        }
+      }
+    }
+    List<Job> jobs = new ArrayList<>();
+    for (String node : cluster.nodesOn()) {
+      jobs.addAll(jobs(cluster, node));
+    }
+    return new Observation(
+        cluster, guests, qemus, volumes, jobs, configuredJobs(cluster), restarts(cluster, guests));
+  }
+
+  private static Map<Integer, GuestFile> guests(TestCluster cluster) throws IOException {
+    Map<Integer, GuestFile> guests = new TreeMap<>();
+    for (String node : TestCluster.NODES) {
+      for (int vmid : Command.VMIDS) {
+        Path file = cluster.guestDirectory(node).resolve(vmid + ".conf");
+        if (Files.exists(file)) {
+          guests.put(vmid, GuestFile.parse(vmid, node, Files.readAllLines(file)));
+        }
+      }
+    }
+    return guests;
+  }
+
+  private static Map<Integer, Map<String, String>> qemus(
+      TestCluster cluster, Map<Integer, GuestFile> guests) throws InterruptedException {
+    Map<Integer, Map<String, String>> qemus = new TreeMap<>();
+    for (int vmid : Command.VMIDS) {
+      qemus.put(vmid, new TreeMap<>());
+      Set<String> disks = guests.containsKey(vmid) ? guests.get(vmid).disks().keySet() : Set.of();
+      for (String node : cluster.nodesOn()) {
+        Optional<RunningGuest> qemu = cluster.qemu(node, vmid);
+        try {
+          if (qemu.isPresent()) {
+            qemus.get(vmid).put(node, qemu.get().flush(disks));
+          }
+        } catch (IOException failed) {
+          qemus.get(vmid).put(node, String.valueOf(failed.getMessage()));
+        }
+      }
+    }
+    return qemus;
+  }
+
+  static List<Job> jobs(TestCluster cluster, String node) {
+    List<?> rows =
+        (List<?>) cluster.call(node, Verb.GET, "/nodes/" + node + "/replication", Map.of());
+    return rows.stream().map(row -> Job.of(node, (Map<?, ?>) row)).toList();
+  }
+
+  private static Set<String> configuredJobs(TestCluster cluster) throws IOException {
+    Path file = cluster.etcPve().resolve("replication.cfg");
+    return (Files.exists(file) ? Files.readAllLines(file) : List.<String>of())
+        .stream()
+            .filter(line -> line.startsWith("local: "))
+            .map(line -> line.substring("local: ".length()))
+            .collect(Collectors.toSet());
+  }
+
+  /** Asks as if every guest were under HA. With a node off, another loss ends the quorum. */
+  private static Map<Integer, String> restarts(TestCluster cluster, Map<Integer, GuestFile> guests)
+      throws IOException {
+    Map<Integer, String> restarts = new TreeMap<>();
+    List<GuestFile> managed = guests.values().stream().filter(one -> !one.isTemplate()).toList();
+    if (managed.isEmpty() || !cluster.nodesOn().equals(TestCluster.NODES)) {
+      return restarts;
+    }
+    Files.writeString(
+        cluster.etcPve().resolve("ha/resources.cfg"),
+        managed.stream()
+            .map(guest -> "vm: " + guest.vmid() + "\n\tstate started\n\n")
+            .collect(Collectors.joining()));
+    for (String node : managed.stream().map(GuestFile::node).distinct().toList()) {
+      Object answer =
+          cluster.call(node, Verb.GET, "/cluster/ha/quorate/forecast", Map.of("lose", node));
+      for (JsonNode restart : JsonMapper.shared().valueToTree(answer).path(0).path("restarts")) {
+        int vmid = Integer.parseInt(restart.path("sid").asString().substring("vm:".length()));
+        if (guests.get(vmid).node().equals(node)) {
+          restarts.put(vmid, restart.path("to").asString());
+        }
+      }
+    }
+    return restarts;
+  }
+
+  /** What a guest on that node would read from the volume; empty if it is not there. */
+  Optional<Content> content(String node, Volume volume) {
+    return Optional.ofNullable(volumes(node, volume.storage()).get(volume.name()));
+  }
+
+  Map<String, Content> volumes(String node, Storage storage) {
+    return volumes.get(cluster.pool(node, storage));
+  }
+
+  boolean isRunning(int vmid) {
+    return !qemus.get(vmid).isEmpty();
+  }
+
+  Optional<Job> job(String id) {
+    return jobs.stream().filter(job -> job.id().equals(id)).findFirst();
+  }
+
+  boolean hasJob(int vmid) {
+    return configuredJobs.stream().anyMatch(id -> id.startsWith(vmid + "-"));
+  }
+
+  /** The guest's disks that only its node has. */
+  Map<String, Volume> localDisks(GuestFile guest) {
+    Map<String, Volume> disks = guest.disks();
+    disks.values().removeIf(volume -> !cluster.isLocal(volume.storage()));
+    return disks;
+  }
+
+  /** Those of them that a replication job copies. */
+  Map<String, Volume> replicatedDisks(GuestFile guest) {
+    Map<String, Volume> disks = localDisks(guest);
+    disks.keySet().removeIf(guest::excludesFromReplication);
+    return disks;
+  }
+}

@@ -1,0 +1,58 @@
+package org.quorate.api.storagemodel;
+
+import java.util.Optional;
+import java.util.function.Function;
+/** What a command can do, how often it is drawn, and the method that plans it. */
+enum Operation {
+  CREATE(Group.BASIC, 6, GuestOperations::create),
+  START(Group.BASIC, 5, GuestOperations::start),
+  STOP(Group.BASIC, 3, GuestOperations::stop),
+  WRITE(Group.BASIC, 14, DiskOperations::write),
+  DESTROY(Group.BASIC, 2, GuestOperations::destroy),
+  MIGRATE(Group.BASIC, 8, GuestOperations::migrate),
+  ADD_DISK(Group.BASIC, 4, DiskOperations::add),
+  RESIZE(Group.OPTIONAL, 2, DiskOperations::resize),
+  MOVE_DISK(Group.OPTIONAL, 4, DiskOperations::move),
+  REASSIGN(Group.OPTIONAL, 20, DiskOperations::reassign),
+  REMOVE_DISK(Group.OPTIONAL, 6, DiskOperations::remove),
+  ATTACH_UNUSED(Group.OPTIONAL, 12, DiskOperations::attachUnused),
+  FREE_UNUSED(Group.OPTIONAL, 8, DiskOperations::freeUnused),
+  RESCAN(Group.OPTIONAL, 1, DiskOperations::rescan),
+  PROTECT(Group.OPTIONAL, 1, GuestOperations::protect),
+  TEMPLATE(Group.OPTIONAL, 1, GuestOperations::template),
+  CLONE(Group.OPTIONAL, 10, CopyOperations::cloneGuest),
+  SNAPSHOT(Group.OPTIONAL, 4, CopyOperations::snapshot),
+  ROLLBACK(Group.BASIC, 8, CopyOperations::rollback),
+  DELETE_SNAPSHOT(Group.BASIC, 3, CopyOperations::deleteSnapshot),
+  BACKUP(Group.OPTIONAL, 2, CopyOperations::backup),
+  DAMAGE_ARCHIVE(Group.OPTIONAL, 1, CopyOperations::damageArchive),
+  RESTORE(Group.BASIC, 4, CopyOperations::restore),
+  CREATE_JOB(Group.REPLICATION, 10, ReplicationOperations::createJob),
+  SYNC(Group.REPLICATION, 18, ReplicationOperations::sync),
+  DELETE_JOB(Group.REPLICATION, 1, ReplicationOperations::deleteJob),
+  REMOVE_REPLICA(Group.OPTIONAL, 2, ReplicationOperations::removeReplica),
+  FAIL_OVER(Group.REPLICATION, 6, ReplicationOperations::failOver),
+  POWER_ON(Group.REPLICATION, 20, ReplicationOperations::powerOn),
+  FAIL_BACK(Group.REPLICATION, 8, ReplicationOperations::failBack);
+
+  /** Whether every seed has the operation, only those with replication, or a random part. */
+  enum Group {
+    BASIC,
+    REPLICATION,
+    OPTIONAL
+  }
+
+  final Group group;
+
+  /** Higher for operations whose preconditions are seldom met. */
+  final int weight;
+
+  /** Returns empty if the command makes no sense in the present state. */
+  final Function<Context, Optional<Plan>> planner;
+
+  Operation(Group group, int weight, Function<Context, Optional<Plan>> planner) {
+    this.group = group;
+    this.weight = weight;
+    this.planner = planner;
+  }
+}

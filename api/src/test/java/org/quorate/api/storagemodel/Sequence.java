@@ -1,0 +1,241 @@
+package org.quorate.api.storagemodel;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.quorate.api.ApiException;
+/** Runs commands on a fresh cluster, and checks the model after each. */
+final class Sequence {
+  /** How long the daemons may take to clean up after a fault; they look every 10 s. */
+  private static final Duration AFTER_FAULT =
+      Duration.ofSeconds(Long.getLong("quorate.model.patience", 90));
+
+  /** The same without a fault, when only the end of a migration is still under way. */
+  private static final Duration AFTER_SUCCESS = AFTER_FAULT.dividedBy(6);
+
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+  private static final List<Integer> FREE_KIB = List.of(0, 64, 256, 512, 1024);
+
+  /**
+   * @param commands those that were applicable, up to the one that failed
+   */
+  record Result(
+      List<Command> commands,
+      List<String> transcript,
+      List<String> lastLog,
+      Optional<Invariant.Violation> violation) {}
+
+  private final TestCluster cluster;
+  private final Statistics statistics;
+  private final List<Command> executed = new ArrayList<>();
+  private final List<String> transcript = new ArrayList<>();
+  private Model model = new Model();
+  private Observation seen;
+  private int writes;
+
+  private Sequence(TestCluster cluster, Statistics statistics) {
+    this.cluster = cluster;
+    this.statistics = statistics;
+  }
+
+  /** Runs the applicable commands, at most {@code steps} of them. */
+  static Result run(Settings settings, Iterator<Command> commands, Statistics statistics)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(settings.kind())) {
+      cluster.start(settings.mounts());
+      Sequence sequence = new Sequence(cluster, statistics);
+      Optional<Invariant.Violation> violation = sequence.run(commands, settings.steps());
+      return new Result(sequence.executed, sequence.transcript, cluster.takeLog(), violation);
+    }
+  }
+
+  private Optional<Invariant.Violation> run(Iterator<Command> commands, int steps)
+      throws InterruptedException {
+    try {
+      seen = Observation.of(cluster);
+      while (executed.size() < steps && commands.hasNext()) {
+        Command command = commands.next();
+        Optional<Plan> plan = command.operation().planner.apply(context(command));
+        if (plan.isPresent()) {
+          executed.add(command);
+          step(command, plan.get());
+          statistics.count(Invariant.PROGRESS, "checked");
+        }
+      }
+      return Optional.empty();
+    } catch (Invariant.Violation violation) {
+      return Optional.of(violation);
+    } catch (IOException | RuntimeException stuck) {
+      String where = stuck + " at " + Stream.of(stuck.getStackTrace()).limit(4).toList();
+      return Optional.of(new Invariant.Violation(Invariant.PROGRESS, where));
+    }
+  }
+
+  private Context context(Command command) {
+    return new Context(command, cluster, model, seen, writes % 255 + 1);
+  }
+
+  private void step(Command command, Plan plan) throws IOException, InterruptedException {
+    Context context = context(command);
+    writes++;
+    cluster.takeLog();
+    transcript.add(plan.node + ": " + plan.text);
+    Fault fault = plan.faults.contains(command.fault()) ? command.fault() : Fault.NONE;
+    Optional<String> failure;
+    Optional<String> struck = inject(context, plan, fault);
+    try {
+      failure = attempt(plan);
+    } finally {
+      if (!cluster.faults().disarm() && !isStorageFault(fault)) {
+        struck = Optional.empty();
+      }
+      if (struck.isPresent() && isStorageFault(fault)) {
+        plan.destination.orElseThrow().heal();
+      }
+    }
+    struck.ifPresent(this::annotate);
+    struck.ifPresent(any -> statistics.count(fault, "struck"));
+    failure.ifPresent(message -> annotate("failed: " + message));
+    cluster.restartKilledDaemons();
+
+    boolean harmless = fault == Fault.CONCURRENT_WRITE || fault == Fault.CLOCK_AHEAD;
+    boolean faulty = struck.isPresent() && !harmless;
+    String outcome = failure.isEmpty() ? "done" : faulty ? "interrupted" : "refused";
+    statistics.count(command.operation(), outcome);
+    if (!plan.variant.isEmpty()) {
+      statistics.count(command.operation() + "/" + plan.variant, outcome);
+    }
+    checkOutcome(plan, failure, faulty);
+    Model before = model.copy();
+    if (fault == Fault.CONCURRENT_WRITE && struck.isPresent()) {
+      context.change(guest -> guest.write("scsi0", context.randomWrite("scsi0"))).accept(before);
+    }
+    plan.attempt.accept(before);
+    Model after = before.copy();
+    plan.effect.accept(after);
+    if (faulty && failure.isPresent() && plan.repeatable) {
+      annotate("repeated: " + attempt(plan).orElse("done"));
+    }
+    List<Model> legal =
+        failure.isEmpty() ? List.of(after) : faulty ? List.of(before, after) : List.of(before);
+    settle(legal, faulty ? AFTER_FAULT : AFTER_SUCCESS);
+    if (failure.isEmpty()) {
+      fillNewDisks(command, plan);
+    }
+  }
+
+  private static boolean isStorageFault(Fault fault) {
+    return fault == Fault.FULL_STORAGE || fault == Fault.WRITE_ERRORS;
+  }
+
+  /** Sets the fault up, and returns its description if it can strike. */
+  private Optional<String> inject(Context context, Plan plan, Fault fault) throws IOException {
+    Command command = context.command();
+    int checkpoint = command.choose("checkpoint", command.chance("early", 50) ? 3 : 14);
+    int kib = command.pick("free", FREE_KIB);
+    cluster.faults().arm(fault, plan.node, checkpoint, () -> writeConcurrently(context));
+    return switch (fault) {
+      case NONE -> Optional.empty();
+      case FULL_STORAGE ->
+          Optional.of("target storage full but for " + kib + " KiB")
+              .filter(plan.destination.orElseThrow().fill(kib) ? any -> true : any -> false);
+      case WRITE_ERRORS ->
+          Optional.of("write errors on the target storage after " + kib + " KiB")
+              .filter(plan.destination.orElseThrow().failWrites(kib) ? any -> true : any -> false);
+      case KILLED_DAEMON, KILLED_PEER, UNREACHABLE_PEER ->
+          Optional.of(fault + " at checkpoint " + checkpoint);
+      case CLOCK_AHEAD -> Optional.of("clock " + FaultInjector.CLOCK_ERROR.toDays() + " days ahead");
+      case CONCURRENT_WRITE ->
+          Optional.of(context.randomWrite("scsi0") + " to scsi0 at checkpoint " + checkpoint);
+    };
+  }
+
+  private boolean writeConcurrently(Context context) {
+    Optional<RunningGuest> qemu = cluster.qemu(context.guest().node, context.vmid());
+    try {
+      if (qemu.isEmpty() || !qemu.get().canWrite()) {
+        return false;
+      }
+    } catch (IOException | InterruptedException monitorInUse) {
+      return false;
+    }
+    try {
+      qemu.get().write("scsi0", context.randomWrite("scsi0"));
+      return true;
+    } catch (IOException | InterruptedException failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+
+  /** Runs the plan's action, and returns why it failed. */
+  private static Optional<String> attempt(Plan plan) throws IOException, InterruptedException {
+    try {
+      plan.action.run();
+      return Optional.empty();
+    } catch (ApiException failed) {
+      String errors = failed.errors().isEmpty() ? "" : " " + failed.errors();
+      return Optional.of((failed.sentence() + errors).strip().replace('\n', ' '));
+    }
+  }
+
+  private void annotate(String note) {
+    transcript.add(transcript.removeLast() + "  # " + note);
+  }
+
+  private void checkOutcome(Plan plan, Optional<String> failure, boolean faulty) {
+    if (plan.expectation == Plan.Expectation.SUCCESS && !faulty) {
+      statistics.require(Invariant.MUST_SUCCEED, failure.isEmpty(), "%s", failure.orElse(""));
+    }
+    if (plan.expectation == Plan.Expectation.REFUSAL) {
+      statistics.require(Invariant.MUST_REFUSE, failure.isPresent(), "%s succeeded", plan.text);
+    }
+  }
+
+  /** Waits until the cluster is in one of the legal states, which becomes the model. */
+  private void settle(List<Model> legal, Duration limit) throws IOException, InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    for (long pauseMs = 20; true; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE.toMillis())) {
+      for (String node : cluster.nodesOn()) {
+        cluster.runDueJobs(node, id -> false);
+      }
+      seen = Observation.of(cluster);
+      List<Invariant.Violation> violations = new ArrayList<>();
+      for (Model candidate : legal) {
+        Model recorded = candidate.copy();
+        recorded.record(seen);
+        try {
+          new Checker(recorded, seen, statistics).check();
+          model = recorded;
+          return;
+        } catch (Invariant.Violation violation) {
+          violations.add(violation);
+        }
+      }
+      if (System.nanoTime() > end) {
+        // The candidate that passed the most checks tells best what is wrong.
+        throw Collections.max(violations, Comparator.comparing(one -> one.invariant));
+      }
+      Thread.sleep(pauseMs);
+    }
+  }
+
+  private void fillNewDisks(Command command, Plan plan) throws IOException, InterruptedException {
+    for (String key : plan.newDisks) {
+      Context context = context(command);
+      writes++;
+      Plan write = DiskOperations.write(context, key, new Content.Write(context.pattern(), 0, 12));
+      annotate("%s: 0x%02x".formatted(key, context.pattern()));
+      write.action.run();
+      write.effect.accept(model);
+    }
+    if (!plan.newDisks.isEmpty()) {
+      settle(List.of(model), AFTER_SUCCESS);
+    }
+  }
+}
