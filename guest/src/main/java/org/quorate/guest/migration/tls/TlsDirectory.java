@@ -57,7 +57,7 @@ public final class TlsDirectory implements AutoCloseable {
   public static TlsDirectory of(Path parent, Path nodes, NodeName node) throws IOException {
     Path made =
         Files.createTempDirectory(
-            parent,
+            Files.createDirectories(parent),
             "tls-",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     TlsDirectory identity = new TlsDirectory(made);
