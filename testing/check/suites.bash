@@ -57,6 +57,24 @@ suite_storage() {
   tagged storage
 }
 
+suite_storage_model() {
+  prepare lab
+  stage "200 random sequences on directories" bin/test-storage-model dir 1001 200
+}
+
+suite_rbd_model() {
+  prepare lab ceph
+  stage "20 random sequences on RBD" bin/test-storage-model rbd 1 20
+}
+
+suite_kernel_model() {
+  local type
+  prepare lab
+  for type in lvm lvmthin zfs; do
+    stage "a random sequence on $type" bin/test-storage-model "$type" 1 1
+  done
+}
+
 suite_kernel_storage() {
   prepare lab
   stage "the storage contract on LVM, ZFS, NFS and CIFS; LVM's options; iSCSI" bin/test-storages \

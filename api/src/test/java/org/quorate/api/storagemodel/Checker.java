@@ -1,15 +1,16 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.TreeMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.Set;
+import java.util.TreeMap;
+
 /** Compares an observation with the model; throws at the first broken {@link Invariant}. */
 record Checker(Model model, Observation seen, Statistics statistics) {
   /** The jobs run daily. */
@@ -210,7 +211,8 @@ record Checker(Model model, Observation seen, Statistics statistics) {
           target != null
               && (guest.tampered.contains(target)
                   || seen.localDisks(file).values().stream()
-                      .allMatch(disk -> seen.content(target, disk).equals(seen.content(newest, disk)))),
+                      .allMatch(
+                          disk -> seen.content(target, disk).equals(seen.content(newest, disk)))),
           "the forecast restarts VM %d on %s, but its newest replica is on %s",
           file.vmid(),
           target == null ? "no node" : target,

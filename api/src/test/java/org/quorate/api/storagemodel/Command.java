@@ -1,8 +1,9 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
 import java.util.Collection;
+import java.util.List;
 import java.util.SplittableRandom;
+
 /**
  * An operation with random values for every parameter that it might need. A command depends on the
  * seed and its index only, never on the cluster's state, so any sublist of a sequence can be run.

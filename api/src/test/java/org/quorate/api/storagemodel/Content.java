@@ -1,10 +1,11 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
+
 /**
  * What a guest reads from a disk. Every write fills whole blocks with one byte, its pattern, so one
  * character for each block describes the disk exactly.
@@ -18,7 +19,7 @@ record Content(String blocks) {
   /** A block whose bytes differ from each other, which no write produces. */
   private static final char GARBAGE = 256;
 
-  /** A volume that exists and cannot be read as a disk. */
+  /** A volume that exists, and is no disk or cannot be read. */
   static final Content UNREADABLE = new Content("");
 
   /** A range of blocks that is filled with a pattern from 1 to 255. */

@@ -1,9 +1,10 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Map;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.quorate.api.Verb;
+
 /**
  * What an operation is planned from: the command, and the state before it.
  *

@@ -1,19 +1,20 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.Optional;
+import static org.quorate.api.storagemodel.Context.options;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.quorate.api.Verb;
-import static org.quorate.api.storagemodel.Context.options;
 
 /** Snapshots, clones and backups. */
 final class CopyOperations {
@@ -31,16 +32,19 @@ final class CopyOperations {
             .allMatch(
                 volume ->
                     volume.name().endsWith(".qcow2")
-                        || !volume.name().endsWith(".raw") && c.cluster().kind() != StorageKind.LVM);
+                        || !volume.name().endsWith(".raw")
+                            && c.cluster().kind() != StorageKind.LVM);
     if (!capable && c.command().chance("pointless", 90)) {
       return Optional.empty();
     }
-    return c.qm("snapshot", Verb.POST, "/snapshot", options("snapname", name))
+    boolean memory = c.guest().running && c.command().chance("vmstate", 25);
+    return c.qm("snapshot", Verb.POST, "/snapshot", options("snapname", name, "vmstate", memory))
         .effect(
             c.change(
                 guest -> {
                   guest.snapshots.remove(name);
-                  guest.snapshots.put(name, new Model.Snapshot(Map.copyOf(guest.disks), false));
+                  guest.snapshots.put(
+                      name, new Model.Snapshot(Map.copyOf(guest.disks), memory, false));
                 }))
         .variant(c.guest().running ? "live" : "stopped")
         .mustSucceedIf(capable)
@@ -68,7 +72,7 @@ final class CopyOperations {
         .effect(
             c.change(
                 guest -> {
-                  guest.running = false;
+                  guest.running = snapshot.memory();
                   guest.unused.addAll(guest.disks.values());
                   guest.unused.removeIf(disk -> restored.contains(disk.id()));
                   guest.disks.clear();
@@ -123,7 +127,8 @@ final class CopyOperations {
       options.put("compress", "zstd");
     }
     List<String> before = archives(c);
-    Plan call = c.call(node, "vzdump " + c.vmid(), Verb.POST, "/nodes/" + node + "/vzdump", options);
+    Plan call =
+        c.call(node, "vzdump " + c.vmid(), Verb.POST, "/nodes/" + node + "/vzdump", options);
     Plan.Action action =
         () -> {
           if (!before.isEmpty()) {
@@ -197,7 +202,8 @@ final class CopyOperations {
     return c.call(node, line, Verb.POST, "/nodes/" + node + "/qemu", options)
         .onAttempt(replace ? c.invalidateReplicas() : model -> {})
         .effect(model -> model.create(c.vmid(), node, archive.disks()))
-.effect(c.change(guest -> guest.inherited.addAll(replace ? c.guest().patterns() : Set.of())))
+        .effect(
+            c.change(guest -> guest.inherited.addAll(replace ? c.guest().patterns() : Set.of())))
         .variant(archive.damaged() ? "damaged" : replace ? "replace" : "new")
         .writesTo(c.pool(node))
         .mustBeRefusedIf(replace && c.file().isSet("protection"))

@@ -1,10 +1,5 @@
 package org.quorate.api.storagemodel;
 
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.Set;
-import java.util.Arrays;
-import java.util.Objects;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,6 +7,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,7 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import tools.jackson.databind.json.JsonMapper;
+import java.util.stream.Stream;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Dispatcher;
@@ -32,8 +31,10 @@ import org.quorate.api.TaskLog;
 import org.quorate.api.Tasks;
 import org.quorate.api.replication.ManualScheduler;
 import org.quorate.model.NodeName;
-import org.quorate.model.UserId;
 import org.quorate.model.Upid;
+import org.quorate.model.UserId;
+import tools.jackson.databind.json.JsonMapper;
+
 /**
  * One life of a node's API daemon, inside the test's process.
  *
@@ -168,7 +169,8 @@ final class Daemon implements OtherNodes, InstantSource {
     Caller caller = new Caller(UserId.ROOT, cluster.address(node), null, null, true, true);
     Object answer;
     try {
-      answer = peer.answer(new Request(request.verb(), request.path(), request.parameters(), caller));
+      answer =
+          peer.answer(new Request(request.verb(), request.path(), request.parameters(), caller));
     } finally {
       cluster.faults().checkpoint(peer);
       checkpoint();
@@ -232,7 +234,8 @@ final class Daemon implements OtherNodes, InstantSource {
 
   private boolean isWorking() {
     Thread[] all = new Thread[threads.activeCount() + 8];
-    return Arrays.stream(all, 0, threads.enumerate(all)).anyMatch(one -> !stopped.contains(one) && !isIdleInPool(one));
+    return Arrays.stream(all, 0, threads.enumerate(all))
+        .anyMatch(one -> !stopped.contains(one) && !isIdleInPool(one));
   }
 
   private static boolean isIdleInPool(Thread thread) {

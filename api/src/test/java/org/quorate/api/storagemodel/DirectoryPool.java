@@ -1,18 +1,19 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.TreeMap;
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
 /** The raw and qcow2 files of a directory storage. */
 final class DirectoryPool implements Pool {
   /** File times are coarse: a file that changed this recently may change again unnoticed. */
@@ -48,7 +49,8 @@ final class DirectoryPool implements Pool {
     for (Path guest : Host.list(directory.resolve("images"))) {
       for (Path file : Files.isDirectory(guest) ? Host.list(guest) : List.<Path>of()) {
         try {
-          volumes.put(guest.getFileName() + "/" + file.getFileName(), content(file));
+          String name = guest.getFileName() + "/" + file.getFileName();
+          volumes.put(name, Pool.isDisk(name) ? content(file) : Content.UNREADABLE);
         } catch (NoSuchFileException removedMeanwhile) {
           cache.remove(file);
         }
@@ -70,7 +72,7 @@ final class DirectoryPool implements Pool {
     try {
       content = Content.of(disk(file, chain));
     } catch (IOException | RuntimeException damaged) {
-return Content.UNREADABLE;
+      return Content.UNREADABLE;
     }
     if (settled && chain.size() == 1) {
       cache.put(file, new Cached(version, content));

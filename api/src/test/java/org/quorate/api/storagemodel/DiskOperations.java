@@ -1,10 +1,11 @@
 package org.quorate.api.storagemodel;
 
+import static org.quorate.api.storagemodel.Context.options;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.Verb;
-import static org.quorate.api.storagemodel.Context.options;
 
 /** Writing to disks, and adding, changing and removing them. A guest always keeps scsi0. */
 final class DiskOperations {

@@ -2,6 +2,7 @@ package org.quorate.api.storagemodel;
 
 import java.time.Duration;
 import java.util.function.Supplier;
+
 /** Triggers the fault of the current command at one of the daemons' checkpoints. */
 final class FaultInjector {
   static final Duration CLOCK_ERROR = Duration.ofDays(3);

@@ -3,6 +3,7 @@ package org.quorate.api.storagemodel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+
 /**
  * An ext4 on a loop device whose sparse file lies on a tmpfs of its own. While that tmpfs is full,
  * writes to unused blocks are accepted by the page cache and fail on write-back, as on a failing

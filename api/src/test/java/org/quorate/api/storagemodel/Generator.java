@@ -1,9 +1,10 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.SplittableRandom;
+
 /**
  * The endless list of commands of a seed. Each seed leaves out some operations, storages and faults
  * and stresses others (swarm testing): long chains of related commands are too rare otherwise.
@@ -13,6 +14,7 @@ final class Generator {
   private final List<Operation> operations = new ArrayList<>();
   private final List<Storage> storages = new ArrayList<>();
   private final List<Integer> vmids = new ArrayList<>(Command.VMIDS);
+  private final List<String> nodes = new ArrayList<>(TestCluster.NODES);
   private final List<Fault> faults = new ArrayList<>();
   private final int qcow2Percent;
   private final int faultPercent;
@@ -38,6 +40,7 @@ final class Generator {
       storages.addAll(Collections.nCopies(random.nextInt(6) == 0 ? 2 : 0, storage));
     }
     vmids.addAll(Collections.nCopies(random.nextInt(8), Command.VMIDS.getFirst()));
+    nodes.addAll(Collections.nCopies(2 * random.nextInt(3), TestCluster.NODES.getFirst()));
     for (Fault fault : Fault.values()) {
       faults.addAll(Collections.nCopies(fault == Fault.NONE ? 1 : random.nextInt(4), fault));
     }
@@ -52,7 +55,7 @@ final class Generator {
         pick(random, operations),
         pick(random, vmids),
         pick(random, Command.VMIDS),
-        pick(random, TestCluster.NODES),
+        pick(random, nodes),
         pick(random, Command.DISKS),
         pick(random, storages),
         random.nextInt(100) < qcow2Percent,

@@ -1,12 +1,13 @@
 package org.quorate.api.storagemodel;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.HashSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+
 /**
  * A guest's configuration file, parsed without the product's code.
  *

@@ -1,13 +1,14 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.Optional;
+import static org.quorate.api.storagemodel.Context.options;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import org.quorate.api.Verb;
-import static org.quorate.api.storagemodel.Context.options;
 
 /** Creating, starting, stopping, migrating and destroying guests. */
 final class GuestOperations {
@@ -43,6 +44,9 @@ final class GuestOperations {
 
   static Optional<Plan> start(Context c) {
     if (!c.isAvailable() || c.guest().running) {
+      return Optional.empty();
+    }
+    if (c.file().isTemplate() && c.command().chance("pointless", 75)) {
       return Optional.empty();
     }
     return c.qm("start", Verb.POST, "/status/start", options())
@@ -84,7 +88,10 @@ final class GuestOperations {
   }
 
   static Optional<Plan> migrate(Context c) {
-    return migrate(c, c.command().node());
+    boolean toReplica =
+        c.isAvailable() && !c.guest().replicas.isEmpty() && c.command().chance("to replica", 50);
+    return migrate(
+        c, toReplica ? c.command().pick("replica", c.guest().replicas) : c.command().node());
   }
 
   static Optional<Plan> migrate(Context c, String target) {
@@ -142,6 +149,9 @@ final class GuestOperations {
       return Optional.empty();
     }
     boolean on = !c.file().isSet("protection");
+    if (on && c.command().chance("rare", 50)) {
+      return Optional.empty();
+    }
     Plan plan = c.qm("set", Verb.PUT, "/config", options("protection", on));
     return respelled(c, plan, "protection").mustSucceedIf(true).planned();
   }

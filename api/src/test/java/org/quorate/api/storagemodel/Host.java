@@ -1,18 +1,19 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Arrays;
+import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
-import com.sun.nio.file.ExtendedOpenOption;
 import org.quorate.storage.process.Program;
+
 /** The programs and files of the machine that runs the test. */
 final class Host {
   /** Only ends a test that hangs, also on the emulated machine of bin/in-machine. */

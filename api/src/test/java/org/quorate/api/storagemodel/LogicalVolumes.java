@@ -1,10 +1,11 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Map;
-import java.util.TreeMap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
 /** A volume group of its own, with thick volumes or a thin pool. */
 final class LogicalVolumes implements Pool {
   private static final int GROUP_MIB = 96;
@@ -60,7 +61,9 @@ final class LogicalVolumes implements Pool {
       String name = line.strip();
       if (!name.equals("data") && !name.startsWith("snap_")) {
         try {
-          volumes.put(name, Content.of(access(name, Host::readDirect)));
+          volumes.put(
+              name,
+              Pool.isDisk(name) ? Content.of(access(name, Host::readDirect)) : Content.UNREADABLE);
         } catch (IOException unreadable) {
           volumes.put(name, Content.UNREADABLE);
         }

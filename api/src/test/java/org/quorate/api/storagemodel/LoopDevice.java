@@ -3,6 +3,7 @@ package org.quorate.api.storagemodel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+
 /** A block device on a sparse file in memory. */
 record LoopDevice(Path path) implements AutoCloseable {
   static LoopDevice create(int mebibytes) throws IOException {

@@ -1,14 +1,15 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.TreeMap;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+
 /** What must be true of the cluster, derived from the commands alone. */
 final class Model {
   /**
@@ -17,9 +18,10 @@ final class Model {
   record Disk(int id, Content content) {}
 
   /**
+   * @param memory whether the guest runs after a rollback
    * @param mayBeLost whether the guest failed over since, which may leave snapshots behind
    */
-  record Snapshot(Map<String, Disk> disks, boolean mayBeLost) {}
+  record Snapshot(Map<String, Disk> disks, boolean memory, boolean mayBeLost) {}
 
   /** The attached disks of a guest after some step, and those of them that a job copies. */
   record State(List<Disk> disks, Map<Volume, Content> replicated) {}
@@ -81,7 +83,7 @@ final class Model {
       copy.tampered.addAll(tampered);
       copy.unreplicated.addAll(unreplicated);
       copy.inherited.addAll(inherited);
- copy.failedNode = failedNode;
+      copy.failedNode = failedNode;
       return copy;
     }
 

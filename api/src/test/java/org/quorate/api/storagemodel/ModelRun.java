@@ -1,17 +1,18 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Set;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Iterator;
-import java.time.Duration;
-import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+
 /** Runs the sequences of a range of seeds in parallel, and reports failures with their commands. */
 final class ModelRun {
   /** Only this many failures are shrunk: a broken product fails most sequences the same way. */
@@ -53,7 +54,10 @@ final class ModelRun {
     Iterator<Command> commands =
         selection
             .map(List::iterator)
-            .orElse(IntStream.range(0, 1000 * settings.steps()).mapToObj(generator::command).iterator());
+            .orElse(
+                IntStream.range(0, 1000 * settings.steps())
+                    .mapToObj(generator::command)
+                    .iterator());
     Sequence.Result result = Sequence.run(settings, commands, statistics);
     System.out.printf(
         "seed %d on %s: %s after %d steps, %d s%n",
@@ -84,7 +88,9 @@ final class ModelRun {
     return shrunk.size() < MAX_SHRUNK
         && shrunk.add(
             result.violation().orElseThrow().invariant
-                + " " + result.commands().getLast().operation() + result.commands().getLast().fault());
+                + " "
+                + result.commands().getLast().operation()
+                + result.commands().getLast().fault());
   }
 
   private String report(long seed, Sequence.Result result) {

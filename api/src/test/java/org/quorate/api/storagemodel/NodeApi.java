@@ -1,46 +1,47 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.quorate.api.FileLock;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
+import org.quorate.api.backup.BackupMethods;
+import org.quorate.api.backup.BackupRun;
+import org.quorate.api.ha.HaInsightMethods;
 import org.quorate.api.ha.HaRequests;
 import org.quorate.api.ha.HaResources;
-import org.quorate.api.ha.HaInsightMethods;
 import org.quorate.api.overview.ClusterView;
 import org.quorate.api.overview.GuestConfigs;
 import org.quorate.api.qemu.ClusterNodes;
-import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.qemu.GuestTraces;
-import org.quorate.api.backup.BackupRun;
-import org.quorate.api.backup.BackupMethods;
-import org.quorate.api.sections.SectionFile;
-import org.quorate.api.replication.ReplicationJobs;
+import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.replication.GuestReplicator;
-import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.api.replication.ManualScheduler;
 import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
-import org.quorate.api.replication.ManualScheduler;
+import org.quorate.api.replication.ReplicationJobs;
+import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.api.sections.SectionFile;
+import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.LogEntry;
-import org.quorate.guest.Guests;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.Guests;
 import org.quorate.guest.Quorum;
-import org.quorate.storage.node.Storages;
-import org.quorate.model.NodeName;
-import org.quorate.model.VmId;
-import org.quorate.model.ServiceId;
-import org.quorate.model.replication.ReplicationJob;
 import org.quorate.ha.files.Tree;
 import org.quorate.ha.status.RequestedState;
-import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.replication.ReplicationJob;
+import org.quorate.storage.node.Storages;
+
 /** The product's methods of one node, wired as in {@code ApiDaemon}. */
 record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
   static NodeApi of(Daemon daemon, TestCluster cluster) throws IOException {

@@ -1,20 +1,21 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.TreeMap;
-import java.util.Optional;
-import java.util.Objects;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.quorate.api.Verb;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import org.quorate.api.Verb;
+
 /**
  * The real state of the cluster after a step.
  *
@@ -34,7 +35,14 @@ record Observation(
 
   /** A row of {@code pvesr status}; times in seconds since 1970. */
   record Job(
-      String id, String node, String target, long lastSync, long nextSync, String error, boolean ok, boolean removing) {
+      String id,
+      String node,
+      String target,
+      long lastSync,
+      long nextSync,
+      String error,
+      boolean ok,
+      boolean removing) {
     static Job of(String node, Map<?, ?> row) {
       long lastSync = number(row, "last_sync");
       String error = Objects.toString(row.get("error"), "");

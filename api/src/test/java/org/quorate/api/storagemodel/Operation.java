@@ -2,6 +2,7 @@ package org.quorate.api.storagemodel;
 
 import java.util.Optional;
 import java.util.function.Function;
+
 /** What a command can do, how often it is drawn, and the method that plans it. */
 enum Operation {
   CREATE(Group.BASIC, 6, GuestOperations::create),
@@ -13,7 +14,7 @@ enum Operation {
   ADD_DISK(Group.BASIC, 4, DiskOperations::add),
   RESIZE(Group.OPTIONAL, 2, DiskOperations::resize),
   MOVE_DISK(Group.OPTIONAL, 4, DiskOperations::move),
-  REASSIGN(Group.OPTIONAL, 20, DiskOperations::reassign),
+  REASSIGN(Group.OPTIONAL, 60, DiskOperations::reassign),
   REMOVE_DISK(Group.OPTIONAL, 6, DiskOperations::remove),
   ATTACH_UNUSED(Group.OPTIONAL, 12, DiskOperations::attachUnused),
   FREE_UNUSED(Group.OPTIONAL, 8, DiskOperations::freeUnused),
@@ -28,12 +29,12 @@ enum Operation {
   DAMAGE_ARCHIVE(Group.OPTIONAL, 1, CopyOperations::damageArchive),
   RESTORE(Group.BASIC, 4, CopyOperations::restore),
   CREATE_JOB(Group.REPLICATION, 10, ReplicationOperations::createJob),
-  SYNC(Group.REPLICATION, 18, ReplicationOperations::sync),
+  SYNC(Group.REPLICATION, 24, ReplicationOperations::sync),
   DELETE_JOB(Group.REPLICATION, 1, ReplicationOperations::deleteJob),
-  REMOVE_REPLICA(Group.OPTIONAL, 2, ReplicationOperations::removeReplica),
+  REMOVE_REPLICA(Group.OPTIONAL, 10, ReplicationOperations::removeReplica),
   FAIL_OVER(Group.REPLICATION, 6, ReplicationOperations::failOver),
   POWER_ON(Group.REPLICATION, 20, ReplicationOperations::powerOn),
-  FAIL_BACK(Group.REPLICATION, 8, ReplicationOperations::failBack);
+  FAIL_BACK(Group.REPLICATION, 5, ReplicationOperations::failBack);
 
   /** Whether every seed has the operation, only those with replication, or a random part. */
   enum Group {

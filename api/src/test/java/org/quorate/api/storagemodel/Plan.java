@@ -1,12 +1,13 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Set;
-import java.util.Optional;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.EnumSet;
-import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+
 /** A command made concrete: what to run, what it must change, and whether it may be refused. */
 final class Plan {
   enum Expectation {

@@ -1,7 +1,8 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Map;
 import java.io.IOException;
+import java.util.Map;
+
 /**
  * The place where a storage keeps its volumes, accessed without the product's code. Storages that
  * are aliases of each other have the same pool.
@@ -12,6 +13,11 @@ interface Pool extends AutoCloseable {
 
   /** Every volume by its name, without snapshots. */
   Map<String, Content> read() throws IOException;
+
+  /** Saved memory and cloud-init drives are large, and the model does not know their content. */
+  static boolean isDisk(String name) {
+    return !name.contains("-state-") && !name.contains("-cloudinit");
+  }
 
   /** Writes to a volume that no QEMU has open. */
   void write(String name, Content.Write write) throws IOException;

@@ -1,9 +1,10 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Optional;
-import java.util.Arrays;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+
 /**
  * Reads the active state of a qcow2 image as QEMU's docs/interop/qcow2.txt specifies it. Starting
  * qemu-img for each volume after each step would take most of the test's time.

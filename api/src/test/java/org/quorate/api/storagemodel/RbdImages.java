@@ -1,13 +1,14 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.Comparator;
-import java.util.Objects;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
 /** A namespace in the Ceph cluster that storage/src/test/with-ceph starts. */
 final class RbdImages implements Pool {
   private static final String POOL = "model";
@@ -56,7 +57,8 @@ final class RbdImages implements Pool {
     Map<String, Content> volumes = new TreeMap<>();
     for (String name : names()) {
       Files.deleteIfExists(scratch);
-      boolean read = Host.attempt("rbd", "export", image(name), scratch).exitCode() == 0;
+      boolean read =
+          Pool.isDisk(name) && Host.attempt("rbd", "export", image(name), scratch).exitCode() == 0;
       volumes.put(name, read ? Content.of(Files.readAllBytes(scratch)) : Content.UNREADABLE);
     }
     return volumes;

@@ -1,16 +1,17 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.Optional;
+import static org.quorate.api.storagemodel.Context.options;
+
 import java.nio.file.Files;
 import java.time.Instant;
 import java.time.LocalTime;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.quorate.api.ApiException;
 import org.quorate.api.Page;
 import org.quorate.api.Verb;
-import static org.quorate.api.storagemodel.Context.options;
 
 /** Replication jobs, failover and failback. */
 final class ReplicationOperations {
@@ -23,7 +24,9 @@ final class ReplicationOperations {
   }
 
   private static Optional<Observation.Job> job(Context c) {
-    return c.isAvailable() ? c.seen().job(jobId(c)).filter(job -> !job.removing()) : Optional.empty();
+    return c.isAvailable()
+        ? c.seen().job(jobId(c)).filter(job -> !job.removing())
+        : Optional.empty();
   }
 
   static Optional<Plan> createJob(Context c) {
@@ -50,7 +53,12 @@ final class ReplicationOperations {
   }
 
   static Optional<Plan> sync(Context c) {
-    return job(c).map(job -> sync(c, job));
+    return job(c)
+        .filter(
+            job ->
+                c.cluster().isOn(job.target()) && !c.seen().replicatedDisks(c.file()).isEmpty()
+                    || !c.command().chance("pointless", 85))
+        .map(job -> sync(c, job));
   }
 
   private static Plan sync(Context c, Observation.Job job) {
@@ -214,7 +222,8 @@ final class ReplicationOperations {
       }
     }
     if (file.named().stream().anyMatch(volume -> seen.cluster().isLocal(volume.storage()))) {
-      guest.snapshots.replaceAll((name, snapshot) -> new Model.Snapshot(snapshot.disks(), true));
+      guest.snapshots.replaceAll(
+          (name, snapshot) -> new Model.Snapshot(snapshot.disks(), snapshot.memory(), true));
     }
     model.leaveBehind(seen, lost, vmid);
     guest.replicas.clear();
@@ -227,7 +236,9 @@ final class ReplicationOperations {
     String node = c.command().node();
     return c.cluster().isOn(node)
         ? Optional.empty()
-        : new Plan(node, "# power on", () -> c.cluster().powerOn(node)).mustSucceedIf(true).planned();
+        : new Plan(node, "# power on", () -> c.cluster().powerOn(node))
+            .mustSucceedIf(true)
+            .planned();
   }
 
   static Optional<Plan> failBack(Context c) {

@@ -1,12 +1,13 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Collection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import org.quorate.guest.qmp.QmpClient;
+
 /** Plays the operating system of a running guest, through its QEMU's monitor. */
 record RunningGuest(Path socket) {
   private static final Duration LIMIT = Host.LIMIT.dividedBy(10);
@@ -37,8 +38,7 @@ record RunningGuest(Path socket) {
   /** Whether the guest could write now, and a migration cannot stop it before it has. */
   boolean canWrite() throws IOException, InterruptedException {
     try (QmpClient qmp = QmpClient.connect(socket, GREETING)) {
-      return status(qmp).equals("running")
-          && !qmp.execute("query-migrate", LIMIT).has("status");
+      return status(qmp).equals("running") && !qmp.execute("query-migrate", LIMIT).has("status");
     }
   }
 
@@ -59,7 +59,8 @@ record RunningGuest(Path socket) {
 
   private static void io(QmpClient qmp, String disk, String command)
       throws IOException, InterruptedException {
-    Map<String, String> line = Map.of("command-line", "qemu-io -d " + disk + " \"" + command + "\"");
+    Map<String, String> line =
+        Map.of("command-line", "qemu-io -d " + disk + " \"" + command + "\"");
     String answer = qmp.execute("human-monitor-command", line, LIMIT).asString();
     if (answer.contains("rror") || answer.contains("failed")) {
       throw new IOException(disk + ": " + answer.strip());

@@ -1,15 +1,16 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Optional;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.io.IOException;
-import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.api.ApiException;
+
 /** Runs commands on a fresh cluster, and checks the model after each. */
 final class Sequence {
   /** How long the daemons may take to clean up after a fault; they look every 10 s. */
@@ -39,9 +40,13 @@ final class Sequence {
   private Observation seen;
   private int writes;
 
-  private Sequence(TestCluster cluster, Statistics statistics) {
+  Sequence(TestCluster cluster, Statistics statistics) {
     this.cluster = cluster;
     this.statistics = statistics;
+  }
+
+  Model model() {
+    return model;
   }
 
   /** Runs the applicable commands, at most {@code steps} of them. */
@@ -55,7 +60,7 @@ final class Sequence {
     }
   }
 
-  private Optional<Invariant.Violation> run(Iterator<Command> commands, int steps)
+  Optional<Invariant.Violation> run(Iterator<Command> commands, int steps)
       throws InterruptedException {
     try {
       seen = Observation.of(cluster);
@@ -143,14 +148,17 @@ final class Sequence {
     return switch (fault) {
       case NONE -> Optional.empty();
       case FULL_STORAGE ->
-          Optional.of("target storage full but for " + kib + " KiB")
-              .filter(plan.destination.orElseThrow().fill(kib) ? any -> true : any -> false);
+          plan.destination.orElseThrow().fill(kib)
+              ? Optional.of("target storage full but for " + kib + " KiB")
+              : Optional.empty();
       case WRITE_ERRORS ->
-          Optional.of("write errors on the target storage after " + kib + " KiB")
-              .filter(plan.destination.orElseThrow().failWrites(kib) ? any -> true : any -> false);
+          plan.destination.orElseThrow().failWrites(kib)
+              ? Optional.of("write errors on the target storage after " + kib + " KiB")
+              : Optional.empty();
       case KILLED_DAEMON, KILLED_PEER, UNREACHABLE_PEER ->
           Optional.of(fault + " at checkpoint " + checkpoint);
-      case CLOCK_AHEAD -> Optional.of("clock " + FaultInjector.CLOCK_ERROR.toDays() + " days ahead");
+      case CLOCK_AHEAD ->
+          Optional.of("clock " + FaultInjector.CLOCK_ERROR.toDays() + " days ahead");
       case CONCURRENT_WRITE ->
           Optional.of(context.randomWrite("scsi0") + " to scsi0 at checkpoint " + checkpoint);
     };

@@ -1,12 +1,13 @@
 package org.quorate.api.storagemodel;
 
-import java.util.stream.LongStream;
 import java.util.List;
-import java.util.Optional;
 import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.quorate.testing.Seeds;
+
 /**
  * The size of a run; each value can be replaced by a system property {@code quorate.model.NAME}.
  *
@@ -16,10 +17,7 @@ import org.quorate.testing.Seeds;
  * @param shrinkRuns how many runs may be spent on shrinking one failure
  */
 record Settings(
-    StorageKind kind,
-    boolean mounts,
-    List<Long> seeds, int steps, int parallel,
-    int shrinkRuns) {
+    StorageKind kind, boolean mounts, List<Long> seeds, int steps, int parallel, int shrinkRuns) {
   private static final String PREFIX = "quorate.model.";
 
   static Settings of(boolean mounts, int sequences, int steps) {

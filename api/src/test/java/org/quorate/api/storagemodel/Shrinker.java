@@ -1,7 +1,8 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
+
 /** Reduces a failing sequence to a short one that breaks the same invariant (delta debugging). */
 final class Shrinker {
   /** Runs commands on a fresh cluster. */

@@ -1,7 +1,12 @@
 package org.quorate.api.storagemodel;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+
 /** Counts what a run exercised. */
 final class Statistics {
   private final Map<String, Integer> counts = new TreeMap<>();
@@ -12,6 +17,21 @@ final class Statistics {
 
   synchronized int of(Object subject, String outcome) {
     return counts.getOrDefault(subject + " " + outcome, 0);
+  }
+
+  /** The operations, faults and invariants that the run never exercised. */
+  List<String> gaps(Collection<String> variants) {
+    List<String> gaps = new ArrayList<>();
+    Stream.concat(Stream.of(Operation.values()), variants.stream())
+        .filter(operation -> of(operation, "done") == 0)
+        .forEach(operation -> gaps.add(operation + " never succeeded"));
+    Stream.of(Fault.values())
+        .filter(fault -> fault != Fault.NONE && of(fault, "struck") == 0)
+        .forEach(fault -> gaps.add(fault + " never struck"));
+    Stream.of(Invariant.values())
+        .filter(invariant -> of(invariant, "checked") == 0)
+        .forEach(invariant -> gaps.add(invariant + " was never checked"));
+    return gaps;
   }
 
   /** Counts a check, and throws if it fails. */

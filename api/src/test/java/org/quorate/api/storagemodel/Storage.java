@@ -1,6 +1,7 @@
 package org.quorate.api.storagemodel;
 
 import java.util.Locale;
+
 /** The storages of every test cluster. */
 enum Storage {
   /** Of the type under test; local unless that is RBD. */

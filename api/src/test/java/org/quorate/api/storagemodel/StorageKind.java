@@ -1,8 +1,9 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
+
 /** The type of the storage {@code tank}, which holds most disks of a sequence. */
 enum StorageKind {
   DIR,

@@ -1,25 +1,26 @@
 package org.quorate.api.storagemodel;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.ArrayList;
-import java.util.TreeMap;
-import java.util.Optional;
-import java.util.EnumMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Predicate;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.quorate.api.Caller;
 import org.quorate.api.FileLock;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+
 /** Three nodes in one process: a plain directory as /etc/pve, real storages and real QEMUs. */
 final class TestCluster implements AutoCloseable {
   static final List<String> NODES = List.of("node1", "node2", "node3");

@@ -1,6 +1,7 @@
 package org.quorate.api.storagemodel;
 
 import java.util.regex.Pattern;
+
 /** A volume id; that of a linked clone without the name of its base. */
 record Volume(Storage storage, String name) {
   private static final Pattern BASE = Pattern.compile("^([0-9]+/)?base-[^/]+/");

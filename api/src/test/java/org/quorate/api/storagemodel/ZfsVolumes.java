@@ -1,10 +1,11 @@
 package org.quorate.api.storagemodel;
 
-import java.util.Map;
-import java.util.TreeMap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
 /** A ZFS pool of its own with sparse volumes. */
 final class ZfsVolumes implements Pool {
   private static final int POOL_MIB = 256;
@@ -38,7 +39,9 @@ final class ZfsVolumes implements Pool {
     for (String line : Host.run("zfs", "list", "-Hro", "name", "-tvolume", pool).lines().toList()) {
       String name = line.substring(pool.length() + 1);
       try {
-        volumes.put(name, Content.of(Host.readDirect(device(name))));
+        volumes.put(
+            name,
+            Pool.isDisk(name) ? Content.of(Host.readDirect(device(name))) : Content.UNREADABLE);
       } catch (IOException unreadable) {
         volumes.put(name, Content.UNREADABLE);
       }

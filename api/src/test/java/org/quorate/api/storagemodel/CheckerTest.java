@@ -1,0 +1,115 @@
+package org.quorate.api.storagemodel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.quorate.api.Verb;
+
+/** The checker notices damage that is done behind the product's back. */
+class CheckerTest {
+  private static final String DISK = "100/vm-100-disk-0.qcow2";
+  private static final Content.Write DAMAGE = new Content.Write(0xee, 1, 1);
+
+  private TestCluster cluster;
+  private Sequence sequence;
+
+  @BeforeEach
+  void aGuestOnNode1() throws Exception {
+    cluster = new TestCluster(StorageKind.DIR);
+    cluster.start(false);
+    sequence = new Sequence(cluster, new Statistics());
+    run(Operation.CREATE, "node1");
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    cluster.close();
+  }
+
+  /** Runs the first command of that kind that chooses none of the rare variants. */
+  private void run(Operation operation, String node) throws Exception {
+    Command command =
+        LongStream.iterate(0, dice -> dice + 1)
+            .mapToObj(
+                dice ->
+                    new Command(
+                        0,
+                        operation,
+                        100,
+                        101,
+                        node,
+                        "scsi0",
+                        Storage.TANK,
+                        true,
+                        dice,
+                        Fault.NONE))
+            .filter(one -> !one.chance("two disks", 40) && !one.chance("cloud-init", 12))
+            .findFirst()
+            .orElseThrow();
+    assertThat(sequence.run(List.of(command).iterator(), Integer.MAX_VALUE)).isEmpty();
+  }
+
+  private void replicate() throws Exception {
+    run(Operation.CREATE_JOB, "node2");
+    run(Operation.SYNC, "node2");
+  }
+
+  private void assertBroken(Invariant invariant) throws Exception {
+    Checker checker = new Checker(sequence.model(), Observation.of(cluster), new Statistics());
+    assertThatThrownBy(checker::check).hasMessageStartingWith(invariant + ":");
+  }
+
+  private void appendToConfiguration(String line) throws IOException {
+    Path file = cluster.guestDirectory("node1").resolve("100.conf");
+    Files.writeString(file, line + "\n", StandardOpenOption.APPEND);
+  }
+
+  @Test
+  void aChangedBlock() throws Exception {
+    cluster.pool("node1", Storage.TANK).write(DISK, DAMAGE);
+    assertBroken(Invariant.DISK_CONTENT);
+  }
+
+  @Test
+  void aLockThatStays() throws Exception {
+    appendToConfiguration("lock: backup");
+    assertBroken(Invariant.CONFIGURATION);
+  }
+
+  @Test
+  void aVolumeThatIsNamedTwice() throws Exception {
+    appendToConfiguration("unused0: tank:" + DISK);
+    assertBroken(Invariant.NO_SHARED_VOLUME);
+  }
+
+  @Test
+  void aVolumeThatNothingNames() throws Exception {
+    Path nas = cluster.backupDirectory().resolveSibling("images");
+    Files.createFile(Files.createDirectories(nas.resolve("101")).resolve("vm-101-disk-0.raw"));
+    assertBroken(Invariant.NO_ORPHAN);
+  }
+
+  @Test
+  void aPausedGuest() throws Exception {
+    run(Operation.START, "node1");
+    cluster.call("node1", Verb.POST, "/nodes/node1/qemu/100/status/suspend", Map.of());
+    assertBroken(Invariant.RUN_STATE);
+  }
+
+  @Test
+  void aReplicaThatTheGuestNeverWas() throws Exception {
+    replicate();
+    cluster.pool("node2", Storage.TANK).write(DISK, DAMAGE);
+    assertBroken(Invariant.REPLICA_CONTENT);
+  }
+}
