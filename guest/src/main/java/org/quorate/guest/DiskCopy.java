@@ -4,12 +4,14 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.copy.DurableWrites;
+import org.quorate.guest.copy.InternalSnapshot;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -100,6 +102,11 @@ final class DiskCopy {
     boolean opened = false;
     try {
       at.storages().activate(id);
+      Optional<Source> grown =
+          snapshot.isEmpty() ? Optional.empty() : grownSince(volume, snapshot.get());
+      if (grown.isPresent()) {
+        return grown.get();
+      }
       List<String> arguments = new ArrayList<>(List.of("-f", volume.format().word()));
       snapshot.ifPresent(name -> arguments.addAll(List.of("-l", "snapshot.name=" + name)));
       arguments.add(IscsiUrl.forQemuImg(at.storages().address(id)));
@@ -111,6 +118,22 @@ final class DiskCopy {
         deactivate(at, id);
       }
     }
+  }
+
+  /** A snapshot inside a qcow2 file that has grown since; empty when it has not. */
+  private Optional<Source> grownSince(Volume volume, String snapshot) throws IOException {
+    String address = at.storages().address(volume.id());
+    if (volume.format() != DiskFormat.QCOW2 || !address.startsWith("/")) {
+      return Optional.empty();
+    }
+    Path file = Path.of(address);
+    long now = volume.size().bytes();
+    DiskSize then = new DiskSize(InternalSnapshot.size(file, snapshot).orElse(now));
+    if (then.bytes() >= now) {
+      return Optional.empty();
+    }
+    InternalSnapshot cut = InternalSnapshot.open(file, snapshot, then.bytes(), at.settings().run());
+    return Optional.of(new Source(cut.arguments(), then, cut));
   }
 
   /** A logical volume is larger than the qcow2 image on it. */

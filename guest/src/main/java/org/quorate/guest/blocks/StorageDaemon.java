@@ -18,6 +18,10 @@ public final class StorageDaemon implements AutoCloseable {
   private static final Duration QUIT = Duration.ofSeconds(30);
   private static final String DIRECTORY = "blocks-";
   private static final String MONITOR = "qmp";
+
+  /** The socket of a qemu-nbd in such a directory. */
+  public static final String NBD = "nbd";
+
   private static final String PID = "pid";
 
   private final Path directory;
@@ -34,8 +38,7 @@ public final class StorageDaemon implements AutoCloseable {
    * @param in a directory for what it needs while it runs
    */
   public static StorageDaemon start(Path in) throws IOException, InterruptedException {
-    Files.createDirectories(in);
-    Path directory = Files.createTempDirectory(in, DIRECTORY);
+    Path directory = newDirectory(in);
     Path socket = directory.resolve(MONITOR);
     Program.Result result =
         Program.run(
@@ -43,7 +46,7 @@ public final class StorageDaemon implements AutoCloseable {
                 "qemu-storage-daemon",
                 "--daemonize",
                 "--pidfile",
-                directory.resolve(PID).toString(),
+                pidFile(directory).toString(),
                 "--chardev",
                 "socket,id=qmp,server=on,wait=off,path=" + socket.toString().replace(",", ",,"),
                 "--monitor",
@@ -54,6 +57,19 @@ public final class StorageDaemon implements AutoCloseable {
       throw new IOException("qemu-storage-daemon: " + result.errors());
     }
     return new StorageDaemon(directory, new Blocks(socket));
+  }
+
+  /**
+   * Makes the directory of a QEMU tool that runs in the background, where {@link #endLeftOver}
+   * finds it. The tool gets {@link #pidFile} as an argument of its own.
+   */
+  public static Path newDirectory(Path in) throws IOException {
+    Files.createDirectories(in);
+    return Files.createTempDirectory(in, DIRECTORY);
+  }
+
+  public static Path pidFile(Path directory) {
+    return directory.resolve(PID);
   }
 
   public Blocks blocks() {
@@ -76,8 +92,9 @@ public final class StorageDaemon implements AutoCloseable {
     }
   }
 
-  private static void end(Path directory) throws IOException {
-    Path pid = directory.resolve(PID);
+  /** Ends the tool of that directory, and removes the directory. */
+  public static void end(Path directory) throws IOException {
+    Path pid = pidFile(directory);
     Optional<ProcessHandle> process = PidFile.end(pid, pid.toString());
     try {
       // Not onExit(): for what is not its child the JDK looks only every 300 ms or less often.
@@ -87,7 +104,7 @@ public final class StorageDaemon implements AutoCloseable {
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
-    for (String name : List.of(MONITOR, PID)) {
+    for (String name : List.of(MONITOR, NBD, PID)) {
       Files.deleteIfExists(directory.resolve(name));
     }
     Files.deleteIfExists(directory);
