@@ -181,6 +181,9 @@ final class LvmPool implements Pool {
 
   private List<String> removeOrMark(String name, boolean zeroFirst) throws IOException {
     SortedMap<String, LogicalVolume> all = group.volumes();
+    if (!thinPool.isEmpty() && new ThinSnapshots(group, name).restoreName(all.keySet())) {
+      all = group.volumes();
+    }
     Optional<LogicalVolume> disk = own(name, all);
     if (disk.isEmpty()) {
       return List.of();

@@ -42,10 +42,17 @@ final class ThinSnapshots implements VolumeSnapshots {
   @Override
   public boolean has(String name) throws IOException {
     Set<String> there = group.volumes().keySet();
-    if (there.contains(LAST + volume) && !there.contains(volume)) {
+    restoreName(there);
+    return there.contains(SnapshotName.of(volume, name));
+  }
+
+  /** Undoes a rollback that stopped between its two renamings; whether there was one. */
+  boolean restoreName(Set<String> names) throws IOException {
+    boolean interrupted = names.contains(LAST + volume) && !names.contains(volume);
+    if (interrupted) {
       group.rename(LAST + volume, volume);
     }
-    return there.contains(SnapshotName.of(volume, name));
+    return interrupted;
   }
 
   @Override

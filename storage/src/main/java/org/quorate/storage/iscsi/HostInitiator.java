@@ -69,7 +69,11 @@ final class HostInitiator implements Initiator {
 
   private void rescan() throws IOException {
     sessions.rescan();
-    programs.run(List.of("udevadm", "settle"));
+    try {
+      programs.run(List.of("udevadm", "settle", "--timeout", "30"));
+    } catch (IOException busy) { // unrelated events must not keep a guest from starting
+      LOG.warn("new LUNs of '{}' may be missing: {}", target.name(), busy.getMessage());
+    }
   }
 
   private SortedMap<Integer, Path> devices() throws IOException {

@@ -237,6 +237,16 @@ class LvmStorageTest {
   }
 
   @Test
+  void freeingAThinVolumeInTheMiddleOfARollbackLeavesNothing() throws Exception {
+    Storage storage = storage("a", "lvmthin: san\n\tvgname node1\n\tthinpool data\n");
+    VolumeId disk = storage.allocate(VM, DiskFormat.RAW, SIZE).id();
+    storage.snapshots(disk).orElseThrow().take("first");
+    host.run(List.of("lvrename", "node1", disk.name(), "last_" + disk.name()));
+    storage.free(disk);
+    assertThat(host.devices()).isEmpty();
+  }
+
+  @Test
   void aQcow2VolumeIsActivatedAndFreedWithItsChainAndIsNeverResizedOrRenamed() throws Exception {
     Storage storage = lvm("\tshared 1\n\tsaferemove 1\n");
     VolumeId disk = foreign("vm-100-disk-0.qcow2");
