@@ -25,6 +25,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /** What guests read of their options at their first start, from a drive of its own. */
 public final class CloudInit {
@@ -119,6 +120,19 @@ public final class CloudInit {
         }
       }
       note(vmid, config);
+    }
+  }
+
+  /** Allocates the drive if this node lacks it, as after a failover: it is not replicated. */
+  static void allocateMissing(Storages storages, VmId vmid, VmConfig config)
+      throws IOException, InterruptedException {
+    for (Drive drive : Drive.seen(config.values())) {
+      Optional<VolumeId> seed = drive.volume().filter(volume -> drive.isSeed());
+      if (seed.isPresent() && storages.find(seed.get()).isEmpty()) {
+        var made =
+            storages.seed(
+                seed.get().storage(), vmid, DirectoryLayout.format(seed.get()), Drive.SEED_SIZE);
+      }
     }
   }
 

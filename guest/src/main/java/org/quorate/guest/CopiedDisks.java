@@ -1,23 +1,36 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.nodes.Room;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains;
 
 /** The disks of a guest that are copied when it moves to another node, and where they go. */
-record CopiedDisks(Workplace at, TargetStorages storages) {
+record CopiedDisks(Workplace at, TargetStorages storages, Set<String> excluded) {
+  CopiedDisks(Workplace at, TargetStorages storages) {
+    this(at, storages, Set.of());
+  }
+
+  /** Without the disks of these options, which reach the target in another way. */
+  CopiedDisks except(Set<String> keys) {
+    return new CopiedDisks(at, storages, keys);
+  }
+
   /**
    * The storages for them, by their options. A base stays, for the clones that need it, and so does
    * what every node sees, unless it is sent elsewhere by name.
@@ -32,6 +45,7 @@ record CopiedDisks(Workplace at, TargetStorages storages) {
           .flatMap(from -> storages.of(from.id(), from.shared()))
           .ifPresent(to -> targets.put(drive.key(), to));
     }
+    targets.keySet().removeAll(excluded);
     return targets;
   }
 
@@ -45,9 +59,12 @@ record CopiedDisks(Workplace at, TargetStorages storages) {
         .anyMatch(disk -> !disk.getValue().equals(volume(config, disk.getKey()).storage()));
   }
 
-  /** Refuses other storages for a guest whose replica on that node becomes its disks. */
-  void requireSameNames(VmId vmid, VmConfig config, NodeName there) throws IOException {
-    if (renames(vmid, config)) {
+  /** Refuses other storages for the disks of these options, whose replicas become the disks. */
+  void requireSameNames(VmId vmid, VmConfig config, NodeName there, Set<String> replicated)
+      throws IOException {
+    Set<String> others = new HashSet<>(config.values().keySet());
+    others.removeAll(replicated);
+    if (except(others).renames(vmid, config)) {
       throw new Refused(
           "node '"
               + there
@@ -82,6 +99,11 @@ record CopiedDisks(Workplace at, TargetStorages storages) {
     SortedMap<String, Room> rooms = new TreeMap<>();
     for (Map.Entry<String, StorageId> disk : of(vmid, config).entrySet()) {
       VolumeId volume = volume(config, disk.getKey());
+      try {
+        new VolumeChains(at.storages()).require(VolumeChains.Operation.MIGRATE, volume);
+      } catch (InvalidInput chained) {
+        throw new Refused(String.valueOf(chained.getMessage()));
+      }
       long now =
           at.storages()
               .find(volume)

@@ -58,12 +58,23 @@ final class DisksAtOnce implements AutoCloseable {
    */
   DisksAtOnce(Workplace at, VmId vmid, List<Disk> disks, boolean still)
       throws IOException, InterruptedException {
+    this(at, vmid, disks, still, at.process(vmid).map(running -> at.blocks(vmid)));
+  }
+
+  /** Disks that the guest's QEMU, if it has one, does not have open. */
+  static DisksAtOnce detached(Workplace at, VmId vmid, List<Disk> disks)
+      throws IOException, InterruptedException {
+    return new DisksAtOnce(at, vmid, disks, true, Optional.empty());
+  }
+
+  private DisksAtOnce(
+      Workplace at, VmId vmid, List<Disk> disks, boolean still, Optional<Blocks> guest)
+      throws IOException, InterruptedException {
     this.at = at;
     this.vmid = vmid;
     this.disks = disks;
     this.still = still;
-    this.guest =
-        at.process(vmid).isPresent() ? Optional.of(at.blocks(vmid)) : Optional.<Blocks>empty();
+    this.guest = guest;
     boolean opened = false;
     try {
       for (Disk disk : disks) {

@@ -129,6 +129,7 @@ final class GuestStart {
               + " goes on from its saved memory and keeps its machine and CPU: start it without"
               + " these options, or give its memory up with 'qm unlock'");
     }
+    CloudInit.allocateMissing(at.storages(), vmid, current);
     Optional<SavedState> state = asleep.isPresent() ? saved(asleep.get()) : Optional.empty();
     Optional<Hardware> hardware = state.map(SavedState::hardware);
     Launch launch = launches.of(vmid, once.over(current.values()), hardware, true);

@@ -91,7 +91,7 @@ public final class Guests {
     clones = new Clones(at);
     backups = new Backups(at, agents);
     restores = new Restores(at);
-    replication = new Replication(at, cluster, backups);
+    replication = new Replication(at, cluster);
     conditions = new MigrationConditions(at, cluster);
     migrations = new LiveMigration(at, start, stop, cluster, conditions, endings::expect);
     ownership = new Ownership(quorum);
@@ -456,6 +456,7 @@ public final class Guests {
       throws IOException, InterruptedException {
     ownership.await(vmid, "VM " + vmid + " is not destroyed", false, progress);
     new GuestRemoval(at).destroy(vmid, unreferenced, ignoreLock, first, progress);
+    new ReplicaCleanup(at, cluster).afterDestroy(vmid, progress);
   }
 
   /**

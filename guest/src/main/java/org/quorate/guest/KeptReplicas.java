@@ -1,8 +1,8 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import java.time.LocalDateTime;
-import java.util.HashMap;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -10,26 +10,33 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import org.quorate.guest.blocks.Exports;
+import java.util.function.Predicate;
 import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ConfigStore;
 import org.quorate.guest.migration.tls.TlsDirectory;
-import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.Replica.Input;
 import org.quorate.guest.replication.Replica.Phase;
 import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.files.ReplicaReceiver;
 import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.files.StillDisks;
 import org.quorate.guest.replication.nodes.Arrival;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
-import org.quorate.storage.DiskFormat;
+import org.quorate.model.replication.RecoveryPoint;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.storage.StorageConfig;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
@@ -48,9 +55,11 @@ final class KeptReplicas {
   private final Holdings holdings;
   private final StillDisks still;
   private final Storages storages;
+  private final ReplicaTakeover takeover;
+  private final CleanupNotes notes;
 
   /** What sources write to at the moment. */
-  private final Map<VmId, StorageDaemon> open = new ConcurrentHashMap<>();
+  private final Map<VmId, ReplicaReceiver> open = new ConcurrentHashMap<>();
 
   /** Those whose last moment is being written into the replica. */
   private final Set<VmId> completing = ConcurrentHashMap.newKeySet();
@@ -67,6 +76,8 @@ final class KeptReplicas {
     this.holdings = new Holdings(settings.replicas());
     this.still = new StillDisks(settings.replicas());
     this.storages = storages;
+    this.takeover = new ReplicaTakeover(settings.node(), store, storages, files, still);
+    this.notes = store.catalogs().notes();
   }
 
   /** One thing at a time for each guest. */
@@ -76,12 +87,111 @@ final class KeptReplicas {
     return turn;
   }
 
-  Holding holding(VmId guest) throws IOException {
+  /**
+   * What this node has of a guest, without the disks that are gone from its storages.
+   *
+   * @throws Refused if the last recovery point cannot be written into the replica
+   */
+  Holding holding(VmId guest) throws IOException, InterruptedException {
+    ReentrantLock turn = turns.computeIfAbsent(guest, id -> new ReentrantLock());
+    if (turn.tryLock()) { // else it is being written or checked right now
+      try {
+        followNotes(guest);
+        verify(guest);
+      } finally {
+        turn.unlock();
+      }
+    }
+    return applying(guest);
+  }
+
+  /** The record; a recovery point that has arrived is applied, again if that failed. */
+  private Holding applying(VmId guest) throws IOException {
     Holding kept = holdings.read(guest);
     if (kept.replica().phase() == Phase.COMPLETE) {
+      String failure = losses.remove(guest);
       apply(guest);
+      if (failure != null) {
+        throw new Refused(
+            "node '%s' cannot update the replica of VM %s: %s"
+                .formatted(settings.node(), guest, failure));
+      }
     }
     return kept;
+  }
+
+  /** Forgets the disks that were removed, shortened or written to behind its back. */
+  private void verify(VmId guest) throws IOException, InterruptedException {
+    Holding kept = holdings.read(guest);
+    Optional<Point> whole = kept.replica().whole();
+    if (whole.isEmpty() || kept.replica().phase() == Phase.COMPLETE) {
+      return;
+    }
+    // The QEMU and the TPM of an incoming migration have the files open.
+    boolean inUse = QemuProcess.find(new RunFiles(settings.run().toString()), guest).isPresent();
+    List<CopiedDisk> intact = new ArrayList<>();
+    for (CopiedDisk disk : kept.disks()) {
+      if (inUse || isIntact(guest, whole.get(), disk)) {
+        intact.add(disk);
+      } else {
+        log.warn("VM {}: its replica '{}' is gone or was modified", guest, disk.volume());
+      }
+    }
+    if (intact.size() < kept.disks().size()) {
+      drop(guest);
+      Holding now = holdings.read(guest);
+      holdings.write(guest, new Holding(now.job(), now.replica(), intact, List.of()));
+    }
+  }
+
+  private boolean isIntact(VmId guest, Point whole, CopiedDisk disk) throws IOException {
+    VolumeId volume = disk.volume();
+    if (storages.config().storage(volume.storage()).isEmpty()) {
+      return false;
+    }
+    Path path = storages.path(volume);
+    return !(StillDisks.isAble(path) && still.isModified(guest, whole, volume, path))
+        && storages.find(volume).filter(found -> found.size().bytes() >= disk.bytes()).isPresent();
+  }
+
+  /** Acts on what other nodes noted while this one may have been offline. */
+  private void followNotes(VmId guest) throws IOException, InterruptedException {
+    NodeName node = settings.node();
+    if (!notes.exist(node, guest)
+        || QemuProcess.find(new RunFiles(settings.run().toString()), guest).isPresent()) {
+      return;
+    }
+    if (notes.isObsolete(node, guest)) {
+      Replica replica = holdings.read(guest).replica();
+      Optional<ReplicaCatalog> current = store.catalogs().read(guest);
+      if (replica
+          .whole()
+          .or(replica::arriving)
+          .flatMap(point -> current.flatMap(catalog -> catalog.point(node, point.id())))
+          .isEmpty()) {
+        free(guest);
+      }
+      notes.clearObsolete(node, guest);
+    }
+    Optional<CleanupNotes.Abandoned> abandoned = notes.abandoned(node, guest);
+    if (abandoned.isPresent()) {
+      takeover.setAsideAbandoned(guest, abandoned.get(), holdings.read(guest));
+      notes.clearAbandoned(node, guest);
+    }
+  }
+
+  /** As {@link #followNotes(VmId)}, for all guests; one that fails does not stop the others. */
+  void followNotes() throws IOException, InterruptedException {
+    for (VmId guest : notes.guests(settings.node())) {
+      ReentrantLock turn = turn(guest);
+      try {
+        followNotes(guest);
+      } catch (IOException | InvalidInput later) {
+        log.warn("cannot clean up after VM {}: {}", guest, later.getMessage());
+      } finally {
+        turn.unlock();
+      }
+    }
   }
 
   /**
@@ -94,6 +204,8 @@ final class KeptReplicas {
     ReentrantLock turn = turn(guest);
     try {
       requireLeft(arrival);
+      SourceTokens.requireNone(storages, settings.node(), volumes(arrival.disks()));
+      followNotes(guest);
       Holding before = holdings.read(guest);
       if (before.replica().phase() == Phase.COMPLETE) {
         throw new Refused("the last copy of VM " + guest + " is still being written: ask again");
@@ -120,23 +232,22 @@ final class KeptReplicas {
     }
   }
 
+  private static List<VolumeId> volumes(List<CopiedDisk> disks) {
+    return disks.stream().map(CopiedDisk::volume).toList();
+  }
+
   private Mirrors.Peer listen(Arrival arrival, String address)
       throws IOException, InterruptedException {
-    StorageDaemon daemon = StorageDaemon.start(settings.run());
-    open.put(arrival.guest(), daemon);
+    ReplicaReceiver receiver = new ReplicaReceiver(settings.run());
+    open.put(arrival.guest(), receiver);
     boolean listens = false;
     try (TlsDirectory identity =
         TlsDirectory.of(settings.run(), settings.nodes(), settings.node())) {
-      try (QmpClient qmp = daemon.blocks().connect()) {
-        identity.offer(qmp, Mirrors.TLS, "server");
-      }
-      Exports exports = new Exports(daemon.blocks());
-      int port = exports.listen(address, Mirrors.TLS);
+      int port = receiver.listen(address, identity);
       for (int i = 0; i < arrival.disks().size(); i++) {
-        Map<String, Object> node = new HashMap<>(files.make(arrival.disks().get(i)));
-        node.put("node-name", name(i));
-        daemon.blocks().add(node);
-        exports.add(name(i));
+        if (arrival.disks().get(i).basis() != Basis.SAME) {
+          receiver.export(i, files.make(arrival.disks().get(i)));
+        }
       }
       listens = true;
       return new Mirrors.Peer(address, port, settings.node().value());
@@ -147,29 +258,24 @@ final class KeptReplicas {
     }
   }
 
-  /** What a disk is called between the nodes, by its place in the {@link Arrival}. */
-  static String name(int index) {
-    return "disk" + index;
-  }
-
   /** Ends what a source writes to, without a care for what is in it. */
   private void endWriting(VmId guest) throws IOException {
-    StorageDaemon daemon = open.remove(guest);
-    if (daemon != null) {
-      daemon.close();
+    ReplicaReceiver receiver = open.remove(guest);
+    if (receiver != null) {
+      receiver.close();
     }
   }
 
-  /** Ends it when all that was written is in the files, and on the disk. */
+  /** Ends it, with proof that all that was written is durable. */
   private boolean close(VmId guest, List<CopiedDisk> arriving)
       throws IOException, InterruptedException {
-    StorageDaemon daemon = open.get(guest);
-    if (daemon == null) {
+    ReplicaReceiver receiver = open.get(guest);
+    if (receiver == null) {
       return false;
     }
-    new Exports(daemon.blocks()).close();
+    receiver.confirm();
     endWriting(guest);
-    files.settle(arriving);
+    files.requireRoom(arriving);
     return true;
   }
 
@@ -220,7 +326,7 @@ final class KeptReplicas {
 
   /** Everything has arrived: writes it into the replica, in the background. */
   Holding complete(VmId guest, Point point) throws IOException {
-    Holding kept = holdings.read(guest);
+    Holding kept = applying(guest);
     if (isWriting(kept, point)) {
       apply(guest);
     } else if (!kept.replica().has(point)) {
@@ -267,19 +373,39 @@ final class KeptReplicas {
       if (!closed) {
         return;
       }
+      keepIfDiverged(guest, kept);
       kept = kept.with(kept.replica().step(Input.COMPLETE, Optional.empty()));
       holdings.write(guest, kept);
     }
     if (kept.replica().phase() == Phase.COMPLETE) {
-      List<VolumeId> aside = files.apply(kept.arriving(), kept.disks(), LocalDateTime.now());
-      aside.forEach(
-          volume ->
-              log.warn(
-                  "VM {} had other disks here: kept as '{}' until somebody frees it",
-                  guest,
-                  volume));
+      files.apply(guest, kept.arriving(), kept.disks());
       Replica replica = kept.replica().step(Input.APPLIED, Optional.empty());
+      for (VolumeId volume : volumes(kept.arriving())) {
+        storages.deleteForeignReplicationSnapshots(volume);
+        if (StillDisks.isAble(storages.path(volume))) {
+          still.note(guest, replica.whole().orElseThrow(), volume, storages.path(volume));
+        }
+      }
       holdings.write(guest, new Holding(kept.job(), replica, kept.arriving(), List.of()));
+      losses.remove(guest);
+    }
+  }
+
+  /** A replica that is newer than the point from which its guest went on is never overwritten. */
+  private void keepIfDiverged(VmId guest, Holding kept) throws IOException {
+    NodeName node = settings.node();
+    Optional<ReplicaCatalog> catalog = store.catalogs().read(guest);
+    Optional<Point> whole = kept.replica().whole();
+    if (catalog.isEmpty() || whole.isEmpty()) {
+      return;
+    }
+    String id = catalog.get().listedId(node, whole.get().id(), whole.get().seconds());
+    if (catalog.get().point(node, id).filter(RecoveryPoint::diverged).isPresent()) {
+      for (VolumeId volume : volumes(kept.disks())) {
+        if (!volume.isBase()) {
+          files.keepAsConflict(volume, "VM " + guest + " failed over to an older replica");
+        }
+      }
     }
   }
 
@@ -287,42 +413,60 @@ final class KeptReplicas {
   void remove(VmId guest) throws IOException, InterruptedException {
     ReentrantLock turn = turn(guest);
     try {
-      Holding holding = holdings.read(guest);
-      endWriting(guest);
-      files.drop(holding.arriving(), List.of());
       if (store.read(guest).isEmpty()) {
-        for (CopiedDisk disk : holding.disks()) {
-          storages.free(disk.volume());
-        }
+        free(guest);
       }
-      holdings.remove(guest);
     } finally {
       turn.unlock();
     }
   }
 
+  private void free(VmId guest) throws IOException, InterruptedException {
+    endWriting(guest);
+    Holding kept = holdings.read(guest);
+    StorageConfig known = storages.config();
+    Predicate<CopiedDisk> defined = disk -> known.storage(disk.volume().storage()).isPresent();
+    List<CopiedDisk> arriving = kept.arriving().stream().filter(defined).toList();
+    List<CopiedDisk> disks = new ArrayList<>(kept.disks().stream().filter(defined).toList());
+    if (kept.replica().phase() == Phase.COMPLETE) {
+      disks.addAll(files.placed(arriving));
+    }
+    SourceTokens.requireNone(storages, settings.node(), volumes(disks));
+    files.drop(arriving, List.of());
+    for (VolumeId volume : volumes(disks)) {
+      storages.freeReplaced(volume, guest);
+    }
+    holdings.remove(guest);
+    still.forget(guest);
+  }
+
   /**
-   * Makes a replica this node's disks, if its guest is this node's now: as they were at the last
-   * whole moment. What changes from here on is marked, so that the way back is short.
+   * Call before anything is done with a guest's disks on this node. If the guest has come here, its
+   * replica becomes its disks, as they were at the last complete recovery point.
    */
   void takeOver(VmId guest) throws IOException, InterruptedException {
-    if (!holdings.has(guest) || store.read(guest).isEmpty()) {
+    if (!holdings.has(guest) && !notes.exist(settings.node(), guest)) {
       return;
     }
     ReentrantLock turn = turn(guest);
     try {
+      followNotes(guest);
+      if (!holdings.has(guest)) {
+        return;
+      }
+      Optional<VmConfig> config = store.read(guest);
+      if (config.isEmpty()) {
+        verify(guest); // a disk that is allocated next may get the name of one that is gone
+        return;
+      }
       if (holdings.read(guest).replica().phase() == Phase.COMPLETE) {
         applyNow(guest);
       } else {
         drop(guest);
       }
       Holding kept = holdings.read(guest);
-      Optional<Point> whole = kept.replica().whole();
-      if (whole.isPresent()) {
-        log.info("VM {} goes on here as it was at {}", guest, whole.get().seconds());
-        for (CopiedDisk disk : kept.disks()) {
-          mark(guest, whole.get(), disk, Basis.since(kept.job(), whole.get()));
-        }
+      if (kept.replica().whole().isPresent()) {
+        takeover.takeOver(guest, config.get(), kept, kept.replica().whole().get());
       }
       holdings.remove(guest);
     } finally {
@@ -333,17 +477,6 @@ final class KeptReplicas {
   /** What is remembered of raw disks while their guest does not run. */
   StillDisks still() {
     return still;
-  }
-
-  private void mark(VmId guest, Point whole, CopiedDisk disk, String bitmap) {
-    try {
-      files.mark(disk, bitmap);
-      if (disk.format() == DiskFormat.RAW && StillDisks.isAble(storages.path(disk.volume()))) {
-        still.note(guest, whole, disk.volume(), storages.path(disk.volume()));
-      }
-    } catch (IOException | InvalidInput no) {
-      log.info("'{}' will be copied whole: {}", disk.volume(), no.getMessage());
-    }
   }
 
   /** This node's own disks are the replica from now on: the guest goes to the other one's. */

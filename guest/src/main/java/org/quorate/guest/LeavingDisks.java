@@ -1,10 +1,10 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.Mirrors;
@@ -28,8 +28,11 @@ final class LeavingDisks {
   private final ReplicaHandOver replica;
   private final CopiedDisks copied;
 
-  /** Whether the target has a replica; known after {@link #rooms}. */
+  /** Whether some go by syncing a replica on the target; set by {@link #rooms}. */
   private boolean replicated;
+
+  /** The options of those that are mirrored; set by {@link #rooms}. */
+  private List<String> mirrored = List.of();
 
   /** The options of those that are freed here in the end; set by {@link #rooms}. */
   private Set<String> leaving = Set.of();
@@ -56,28 +59,32 @@ final class LeavingDisks {
   /** What those need that the target makes room for, by their option. */
   SortedMap<String, Room> rooms() throws IOException {
     VmConfig config = at.config(vmid);
-    SortedMap<String, Room> rooms = copied.rooms(vmid, config);
-    replicated = !rooms.isEmpty() && replica.isPossible();
-    if (!replicated) {
-      leaving = rooms.keySet();
-      return rooms;
-    }
-    copied.requireSameNames(vmid, config, there);
-    return new TreeMap<>();
+    ReplicatedDisks synced = ReplicatedDisks.forMigration(at, vmid, config, there);
+    replicated = !synced.disks().isEmpty();
+    SortedMap<String, Room> rooms = copied.except(synced.keys(config)).rooms(vmid, config);
+    leaving = rooms.keySet();
+    mirrored =
+        Drive.in(config.values()).stream()
+            .filter(drive -> rooms.containsKey(drive.key()) && !drive.cdrom() && !isTpm(drive))
+            .map(Drive::key)
+            .toList();
+    return rooms;
   }
 
   private static boolean isTpm(Drive drive) {
     return drive.bus() == Drive.Bus.TPMSTATE;
   }
 
-  boolean isReplicated() {
-    return replicated;
+  /** Whether {@link #copy} has anything to do. */
+  boolean needsMirrors() {
+    return !replicated || !mirrored.isEmpty();
   }
 
-  /** Brings the target's replica up to date: what changes from here on is sent in the end. */
-  void refresh(BooleanSupplier alive) throws IOException, InterruptedException {
-    progress.line("bringing the VM's replica on node '" + there + "' up to date");
-    replica.refresh(alive);
+  /** Prepares the last sync of the replicated ones. */
+  void prepareSync(BooleanSupplier alive) throws IOException, InterruptedException {
+    if (replicated) {
+      replica.prepare(alive, !mirrored.isEmpty());
+    }
   }
 
   /**
@@ -92,15 +99,9 @@ final class LeavingDisks {
         QmpClient qmp = at.qmp(vmid)) {
       identity.offer(qmp, Mirrors.TLS, "client");
     }
-    VmConfig config = at.config(vmid);
-    Set<String> keys = copied.of(vmid, config).keySet();
-    for (Drive drive : Drive.in(config.values())) {
-      if (keys.contains(drive.key()) && !drive.cdrom() && !isTpm(drive)) {
-        progress.line(drive.key() + ": copying to node '" + there + "' (NBD, TLS)");
-        new Mirrors(blocks)
-            .start(
-                drive.key(), peer, bytesPerSecond, alive, DiskCopy.percent(drive.key(), progress));
-      }
+    for (String key : mirrored) {
+      progress.line(key + ": copying to node '" + there + "' (NBD, TLS)");
+      new Mirrors(blocks).start(key, peer, bytesPerSecond, alive, DiskCopy.percent(key, progress));
     }
     progress.line("all disks are equal on both nodes");
   }
@@ -114,10 +115,11 @@ final class LeavingDisks {
     if (finished) { // QEMU needs a moment to go on, and says until then that it waits
       return true;
     }
+    if (needsMirrors() && !new Mirrors(blocks).finish(alive)) {
+      return false;
+    }
     if (replicated) {
       replica.finish(alive, true);
-    } else if (!new Mirrors(blocks).finish(alive)) {
-      return false;
     }
     blocks.execute("migrate-continue", Map.of("state", "pre-switchover"));
     finished = true;
@@ -134,8 +136,7 @@ final class LeavingDisks {
   /** Frees them: the guest runs on the target with its own. */
   void free() throws IOException {
     if (at.replicas().has(vmid)) {
-      progress.line("the VM's disks on this node are its replica now");
-      return;
+      progress.line("the VM's replicated disks on this node are its replica now");
     }
     new LeftDisks(at).free(vmid, progress);
   }

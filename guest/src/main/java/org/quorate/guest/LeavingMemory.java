@@ -14,6 +14,7 @@ import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -132,20 +133,19 @@ final class LeavingMemory {
   /** Nothing was sent yet: when this fails, the guest never stopped. */
   private Reply copyDisks(StreamAddress to) throws InterruptedException {
     try {
-      if (disks.isReplicated()) {
-        disks.refresh(() -> !contact.isSilent(false));
-        return Reply.of(Answer.DONE);
+      if (disks.needsMirrors()) {
+        disks.copy(
+            new Mirrors.Peer(
+                to.address(),
+                target.openDisks(migration),
+                there.value(),
+                target.zeroedDisks(migration)),
+            terms.bytesPerSecond(),
+            () -> !contact.isSilent(false));
       }
-      disks.copy(
-          new Mirrors.Peer(
-              to.address(),
-              target.openDisks(migration),
-              there.value(),
-              target.zeroedDisks(migration)),
-          terms.bytesPerSecond(),
-          () -> !contact.isSilent(false));
+      disks.prepareSync(() -> !contact.isSilent(false));
       return Reply.of(Answer.DONE);
-    } catch (IOException | Refused failed) {
+    } catch (IOException | Refused | InvalidInput failed) {
       return failed("the disks could not be copied: ", failed, Answer.NOT_DONE);
     }
   }

@@ -100,12 +100,18 @@ public final class LiveMigration {
     long began = System.nanoTime();
     try (GuestLocks.Held held = at.lock(vmid)) {
       conditions.checkHere(vmid, target, ignoreLock, wanted);
-      // Those that the target has as replicas lack what changed since.
+      VmConfig config = at.config(vmid);
+      boolean replicated = conditions.syncsReplica(vmid, config, target);
       Terms terms =
-          conditions.localDrives(at.config(vmid)).isEmpty()
+          conditions.localDrives(config).isEmpty() && !replicated
               ? wanted
               : wanted.withLocalDisks(wanted.storages());
       Hardware hardware = running(vmid, target, progress);
+      if (replicated) {
+        progress.line("bringing the VM's replica on node '" + target + "' up to date");
+        new ReplicaHandOver(at, vmid, target, () -> cluster.replicas(target), terms, progress)
+            .catchUp(() -> cluster.online().contains(target));
+      }
       MigrationId id = MigrationId.of(random.nextLong());
       Migration migration = new Migration(vmid, id, at.settings().node());
       progress.line("starting migration of VM " + vmid + " to node '" + target + "'");

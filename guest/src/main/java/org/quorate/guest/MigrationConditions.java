@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,11 +20,11 @@ import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.qemu.CpuFlags;
-import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.replication.GuestReplicas;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
@@ -63,37 +62,42 @@ public final class MigrationConditions {
                 + "' is a disk of this host: mark it shared=1 if every node sees it");
       }
     }
-    if (!found.isEmpty()) {
-      Set<VolumeId> there = replicas(vmid, target);
+    ReplicatedDisks synced =
+        found.isEmpty()
+            ? ReplicatedDisks.NONE
+            : ReplicatedDisks.forMigration(at, vmid, config, target);
+    if (!synced.disks().isEmpty()) {
       for (Drive drive : Drive.in(config.values())) {
-        drive
+        if (drive
             .volume()
-            .filter(volume -> there.contains(volume.own()))
-            .ifPresent(volume -> found.remove(drive.key()));
+            .filter(volume -> drive.isSeed() || synced.contains(volume))
+            .isPresent()) {
+          found.remove(drive.key());
+        } else if (drive.volume().isPresent() && !drive.cdrom()) {
+          found.computeIfPresent(
+              drive.key(),
+              (key, why) ->
+                  key
+                      + " is not replicated: migrate with --with-local-disks, or move it to a shared storage");
+        }
       }
+      snapshotObstacle(config).ifPresent(why -> found.put("snapshots", why));
     }
     return found;
   }
 
-  /** The volumes of which that node has a whole replica: only what changed has to go there. */
-  private Set<VolumeId> replicas(VmId vmid, NodeName target) {
-    Set<VolumeId> volumes = new HashSet<>();
-    if (!target.equals(at.settings().node()) && cluster.online().contains(target)) {
-      try {
-        Holding holding = cluster.replicas(target).holding(vmid);
-        if (holding.replica().whole().isPresent()) {
-          holding.disks().forEach(disk -> volumes.add(disk.volume()));
-        }
-      } catch (Refused | InvalidInput | IOException silent) {
-        return Set.of();
-      }
-    }
-    return volumes;
+  private Optional<String> snapshotObstacle(VmConfig config) throws IOException {
+    return GuestReplicas.snapshotObstacle(at.store().catalogs().lookup().disks(config.text()));
+  }
+
+  /** Whether a migration to that node sends some of the guest's disks by syncing its replica. */
+  public boolean syncsReplica(VmId vmid, VmConfig config, NodeName target) throws IOException {
+    return !ReplicatedDisks.forMigration(at, vmid, config, target).disks().isEmpty();
   }
 
   /** A replica shows the disks as they are, and not what is kept inside them. */
   void requireNoSnapshots(VmConfig config) {
-    if (!config.snapshots().isEmpty()) {
+    if (!LostSnapshots.without(config).snapshots().isEmpty()) {
       throw new Refused("its disks have snapshots, which are not copied: delete them first");
     }
   }
@@ -144,6 +148,11 @@ public final class MigrationConditions {
     reasons.addAll(obstacles(vmid, looked, target).values());
     if (reasons.isEmpty()) {
       reasons.addAll(copied ? withoutRoom(vmid, target) : there(vmid, target, running));
+      if (syncsReplica(vmid, config, target)) { // the migration creates what is missing there
+        for (Drive drive : localDrives(config)) {
+          reasons.removeIf(why -> why.startsWith(drive.key() + ": volume '"));
+        }
+      }
     }
     return reasons;
   }
@@ -236,17 +245,22 @@ public final class MigrationConditions {
    */
   void requireReachableDisks(VmId vmid, VmConfig config, NodeName target) throws IOException {
     StorageConfig storages = at.storages().config();
-    Map<VolumeId, String> unreachable = new LinkedHashMap<>();
-    for (VolumeId volume : GuestDisks.owned(vmid, config)) {
-      obstacle(volume, false, storages, target).ifPresent(why -> unreachable.put(volume, why));
+    ReplicatedDisks synced = ReplicatedDisks.forMigration(at, vmid, config, target);
+    Set<VolumeId> drives = new HashSet<>();
+    if (!synced.disks().isEmpty()) {
+      snapshotObstacle(config)
+          .ifPresent(
+              why -> {
+                throw new Refused(why);
+              });
+      Drive.in(config.values()).forEach(drive -> drive.volume().ifPresent(drives::add));
     }
-    Set<VolumeId> there = unreachable.isEmpty() ? Set.of() : replicas(vmid, target);
-    unreachable.forEach(
-        (volume, why) -> {
-          if (!there.contains(volume.own())) {
-            throw new Refused(why);
-          }
-        });
+    for (VolumeId volume : GuestDisks.owned(vmid, LostSnapshots.without(config))) {
+      Optional<String> why = obstacle(volume, false, storages, target);
+      if (why.isPresent() && !synced.contains(volume) && !drives.contains(volume)) {
+        throw new Refused(why.get());
+      }
+    }
     for (String why : obstacles(vmid, config, target).values()) {
       throw new Refused(why);
     }
@@ -350,14 +364,16 @@ public final class MigrationConditions {
   private VmConfig withoutCopied(
       VmId vmid, VmConfig config, NodeName target, TargetStorages storages) throws IOException {
     CopiedDisks copied = new CopiedDisks(at, storages);
+    Set<String> synced = ReplicatedDisks.forMigration(at, vmid, config, target).keys(config);
+    copied.requireSameNames(vmid, config, target, synced);
     VmConfig left = config;
-    for (Map.Entry<String, StorageId> disk : copied.of(vmid, config).entrySet()) {
+    for (Map.Entry<String, StorageId> disk : copied.except(synced).of(vmid, config).entrySet()) {
       Optional<String> no = copied.refusal(disk.getValue(), target);
       if (no.isPresent()) {
         throw new Refused(
             disk.getKey() + ": " + no.get() + "; send it to another one with --targetstorage");
       }
-      if (!config.snapshots().isEmpty()) {
+      if (!LostSnapshots.without(config).snapshots().isEmpty()) {
         throw new Refused(
             disk.getKey() + " has snapshots, which are not copied: delete them first");
       }

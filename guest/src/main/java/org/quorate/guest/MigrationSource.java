@@ -78,7 +78,7 @@ final class MigrationSource {
     this.progress = progress;
     this.contact = new TargetContact(target, migration);
     ReplicaHandOver replica =
-        new ReplicaHandOver(at, vmid, () -> cluster.replicas(there), terms, progress);
+        new ReplicaHandOver(at, vmid, there, () -> cluster.replicas(there), terms, progress);
     this.disks = new LeavingDisks(at, vmid, there, replica, terms.storages(), progress);
     this.memory =
         new LeavingMemory(

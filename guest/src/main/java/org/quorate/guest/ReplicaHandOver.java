@@ -15,6 +15,7 @@ import org.quorate.guest.replication.Round;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
 /**
@@ -26,38 +27,46 @@ final class ReplicaHandOver {
 
   private final Workplace at;
   private final VmId vmid;
+  private final NodeName target;
   private final Supplier<ReplicaHost> way;
   private final Terms terms;
   private final Progress progress;
-
-  /** What the other node had when it was last asked. */
-  private Holding there = Holding.NONE;
 
   /** The last round, prepared while the guest runs; null when there is none. */
   private @Nullable ReplicaSource prepared;
 
   ReplicaHandOver(
-      Workplace at, VmId vmid, Supplier<ReplicaHost> way, Terms terms, Progress progress) {
+      Workplace at,
+      VmId vmid,
+      NodeName target,
+      Supplier<ReplicaHost> way,
+      Terms terms,
+      Progress progress) {
     this.at = at;
     this.vmid = vmid;
+    this.target = target;
     this.way = way;
     this.terms = terms;
     this.progress = progress;
   }
 
-  /** Whether the other node has a replica. */
-  boolean isPossible() throws IOException {
-    try {
-      there = way.get().holding(vmid);
-      return there.replica().whole().isPresent();
-    } catch (Refused | InvalidInput none) {
-      return false; // an earlier release, which keeps no replicas
-    }
+  /**
+   * Syncs the replica while the guest runs. Call before the target starts its QEMU: a disk that is
+   * sent in full replaces the file that such a QEMU would have open.
+   */
+  void catchUp(BooleanSupplier alive) throws IOException, InterruptedException {
+    awaitApplied(run(source(alive, false, false)).point(), alive);
   }
 
-  /** Brings it up to date while the guest goes on, so that little is left to send. */
-  void refresh(BooleanSupplier alive) throws IOException, InterruptedException {
-    var shown = run(source(alive, false, false));
+  /**
+   * Prepares the last round, after {@link #catchUp}.
+   *
+   * @param again whether to sync once more first, because much time has passed
+   */
+  void prepare(BooleanSupplier alive, boolean again) throws IOException, InterruptedException {
+    if (again) {
+      var synced = run(source(alive, false, true));
+    }
     ReplicaSource last = source(alive, true, true);
     prepared = last;
     last.prepare();
@@ -94,36 +103,46 @@ final class ReplicaHandOver {
     ReplicaSource ready = prepared;
     prepared = null;
     ReplicaSource last = run(ready == null ? source(alive, true, open) : ready);
-    Point point = last.point();
-    ReplicaHost host = way.get();
-    Holding now = host.holding(vmid);
+    awaitApplied(last.point(), alive);
+    at.replicas().leave(vmid, new Holding(job(), shows(last.point()), last.copied(), List.of()));
+    var unused =
+        at.store().catalogs().change(vmid, now -> now.leaving(at.settings().node(), target));
+  }
+
+  private void awaitApplied(Point point, BooleanSupplier alive)
+      throws IOException, InterruptedException {
     Polling polling = new Polling(PAUSE);
-    while (!now.replica().equals(shows(point))) {
-      if (!alive.getAsBoolean() || !now.replica().has(point)) {
-        throw new IOException("the last changes did not come into the replica");
+    while (!way.get().complete(vmid, point).replica().equals(shows(point))) {
+      if (!alive.getAsBoolean()) {
+        throw new IOException("node '" + target + "' did not confirm the last changes");
       }
       polling.pause();
-      now = host.holding(vmid);
     }
-    at.replicas().leave(vmid, new Holding(there.job(), shows(point), last.copied(), List.of()));
+  }
+
+  private int job() throws IOException {
+    return ReplicatedDisks.job(at, vmid, target)
+        .orElseThrow(() -> new Refused("the replication job of VM " + vmid + " was removed"));
   }
 
   private static Replica shows(Point point) {
     return new Replica(Optional.of(point), Optional.empty(), Replica.Phase.NOTHING);
   }
 
-  private ReplicaSource source(BooleanSupplier alive, boolean still, boolean inPlace) {
+  private ReplicaSource source(BooleanSupplier alive, boolean still, boolean inPlace)
+      throws IOException {
     Replication.Wish wish =
         new Replication.Wish(
             vmid,
-            there.job(),
+            target,
+            job(),
             terms.bytesPerSecond(),
             terms.network(),
             alive,
-            false,
+            true,
             still,
             inPlace);
-    return new ReplicaSource(at, Optional.empty(), wish, way.get(), () -> {}, progress);
+    return new ReplicaSource(at, wish, way.get(), () -> {}, progress);
   }
 
   private static ReplicaSource run(ReplicaSource source) throws IOException, InterruptedException {

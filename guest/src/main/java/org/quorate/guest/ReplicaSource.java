@@ -4,32 +4,40 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ReplicatedDisks.Disk;
-import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.blocks.SentDisk;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
+import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.process.Polling;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.Round;
 import org.quorate.guest.replication.Round.Answer;
-import org.quorate.guest.replication.files.StillDisks;
+import org.quorate.guest.replication.files.ReplicaReceiver;
+import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.nodes.Arrival;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.process.Whole;
 
 /**
@@ -42,7 +50,6 @@ final class ReplicaSource {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Workplace at;
-  private final Optional<Backups> freezing;
   private final Replication.Wish wish;
   private final VmId vmid;
   private final ReplicaHost host;
@@ -51,15 +58,11 @@ final class ReplicaSource {
   /** Given back when the disks are not needed any more. */
   private GuestLocks.@Nullable Held lock;
 
-  private @Nullable DisksAtOnce open;
-  private List<Disk> disks = List.of();
-  private List<SentDisk> sent = List.of();
+  /** The guest's drives, then the disks that its QEMU does not have open; empty when closed. */
+  private final List<DisksAtOnce> open = new ArrayList<>();
 
-  /** What marks the changes of each disk; empty for one that is sent whole. */
-  private List<Optional<String>> bitmaps = List.of();
-
-  /** Of a stopped guest, those that are as the replica shows them. */
-  private final Set<Disk> unchanged = new HashSet<>();
+  /** Set when the disks are opened. */
+  private List<DiskSync> disks = List.of();
 
   private Holding there = Holding.NONE;
   private Point point = new Point("0000000000000000", 0);
@@ -69,18 +72,15 @@ final class ReplicaSource {
   private Polling polling = new Polling(PAUSE);
 
   /**
-   * @param freezing has the guest write down what it has in memory; empty to leave that out
    * @param lock of the guest
    */
   ReplicaSource(
       Workplace at,
-      Optional<Backups> freezing,
       Replication.Wish wish,
       ReplicaHost host,
       GuestLocks.Held lock,
       Progress progress) {
     this.at = at;
-    this.freezing = freezing;
     this.wish = wish;
     this.vmid = wish.guest();
     this.host = host;
@@ -95,7 +95,7 @@ final class ReplicaSource {
 
   /** The disks that it has. */
   List<CopiedDisk> copied() {
-    return disks.stream().map(disk -> copy(disk, Basis.NOTHING)).toList();
+    return disks.stream().map(DiskSync::copy).toList();
   }
 
   /**
@@ -142,16 +142,10 @@ final class ReplicaSource {
   }
 
   void close() throws IOException {
-    try {
-      if (open != null) {
-        open.close();
-      }
-    } finally {
-      open = null;
-      if (lock != null) {
-        lock.close();
-        lock = null;
-      }
+    try (GuestLocks.Held held = lock;
+        DisksAtOnce drives = open.isEmpty() ? null : open.removeFirst();
+        DisksAtOnce detached = open.isEmpty() ? null : open.removeFirst()) {
+      lock = null;
     }
   }
 
@@ -172,6 +166,7 @@ final class ReplicaSource {
     }
     there = host.holding(vmid);
     if (there.replica().phase() != Replica.Phase.COMPLETE) {
+      recordAnswer();
       return Answer.DONE;
     }
     if (isWanted()) {
@@ -182,214 +177,206 @@ final class ReplicaSource {
   }
 
   private boolean isWanted() {
-    return wish.yields() && at.courtesy().isWanted(vmid);
+    return !wish.migrating() && at.courtesy().isWanted(vmid);
   }
 
-  private DisksAtOnce disksAtOnce() {
-    DisksAtOnce now = open;
-    if (now == null) {
-      throw new IllegalStateException("the disks are closed");
-    }
-    return now;
+  private ReplicaCatalog change(UnaryOperator<ReplicaCatalog> change) throws IOException {
+    return at.store()
+        .catalogs()
+        .change(vmid, change)
+        .orElseThrow(() -> new Refused("VM " + vmid + " is no longer on this node"));
   }
 
-  /** Has the other node make room and listen. */
+  /** From now on the replica counts only as far as its node still has it. */
+  private void recordAnswer() throws IOException {
+    NodeName target = wish.target();
+    Set<String> present = volumes(there.disks());
+    var unused =
+        change(
+            catalog -> {
+              Optional<String> id =
+                  there.replica().whole().map(p -> catalog.listedId(target, p.id(), p.seconds()));
+              for (String volume :
+                  catalog.replica(target).map(p -> p.disks().keySet()).orElse(Set.of())) {
+                if (!present.contains(volume) && catalog.disks().containsKey(volume)) {
+                  progress.warn(
+                      "node '%s' no longer has an intact replica of '%s': it is sent in full"
+                          .formatted(target, volume));
+                }
+              }
+              return catalog.reported(target, id, present);
+            });
+  }
+
+  private static Set<String> volumes(List<CopiedDisk> disks) {
+    return disks.stream().map(disk -> disk.volume().toString()).collect(Collectors.toSet());
+  }
+
+  /** Opens the disks, and has the other node make room and listen. */
   private void open() throws IOException, InterruptedException {
-    VmConfig config = at.config(vmid);
-    disks = ReplicatedDisks.of(at, config).disks();
-    if (disks.isEmpty()) {
-      throw new Refused("VM " + vmid + " has no disks that only this node has");
+    ReplicatedDisks wanted = ReplicatedDisks.of(at, at.config(vmid), wish.target());
+    if (!wish.migrating() && !wanted.obstacles().isEmpty()) {
+      throw new Refused(wanted.obstacles().getFirst());
     }
-    DisksAtOnce now = new DisksAtOnce(at, vmid, disks, wish.still());
-    open = now;
-    List<Optional<String>> marks = new ArrayList<>();
-    List<CopiedDisk> copies = new ArrayList<>();
-    for (Disk disk : disks) {
-      Basis basis = disk.seen() ? basis(disk) : isThere(disk) ? Basis.REPLICA : Basis.NOTHING;
-      if (wish.inPlace() && basis != Basis.REPLICA) {
+    NodeName node = at.settings().node();
+    List<String> volumes = wanted.disks().stream().map(LocalDisks.Disk::volume).toList();
+    ReplicaCatalog catalog =
+        change(
+            now -> now.identifying(volumes, ReplicaCatalogs::random).without(node).ownedBy(node));
+    disks = openDisks(wanted, catalog);
+    point = Point.of(RANDOM.nextLong(), System.currentTimeMillis() / 1000);
+    Map<String, Long> bytes = new HashMap<>();
+    for (DiskSync disk : disks) {
+      disk.plan(there, catalog, wish.target(), wish.inPlace());
+      if (wish.inPlace() && disk.copy().basis() == Basis.NOTHING) {
         throw new Refused(disk.key() + " is not on the other node yet");
       }
-      copies.add(copy(disk, basis));
-      marks.add(basis.bitmap(wish.job(), there.replica()));
+      disk.markOnStorage(point);
+      bytes.put(disk.copy().volume().toString(), disk.copy().bytes());
     }
-    bitmaps = marks;
-    point = Point.of(RANDOM.nextLong(), System.currentTimeMillis() / 1000);
-    for (Disk disk : disks) {
-      if (disk.seen()) {
-        stored(disk).mark(point);
-      }
-    }
-    Arrival arrival = new Arrival(vmid, at.settings().node(), wish.job(), point, copies);
-    FutureTask<Mirrors.Peer> listening = new FutureTask<>(() -> host.open(arrival, wish.network()));
-    Thread.ofVirtual().name("replica-open-" + vmid).start(listening);
-    try {
-      now.prepare();
-    } finally { // what the other node is told next must not overtake this
-      peer = Whole.resultOf(listening);
-    }
+    // A configured size above the real one must not make the replica look too small.
+    wanted
+        .disks()
+        .forEach(d -> bytes.computeIfPresent(d.volume(), (v, b) -> Math.max(b, d.bytes())));
+    var listed =
+        change(now -> now.sending(wish.target(), wish.job(), point.id(), point.seconds(), bytes));
+    announce(new Arrival(vmid, at.settings().node(), wish.job(), point, copied()));
   }
 
-  private StoredChanges stored(Disk disk) {
-    return new StoredChanges(at, vmid, disk.volume(), wish.job(), progress);
+  private List<DiskSync> openDisks(ReplicatedDisks wanted, ReplicaCatalog catalog)
+      throws IOException, InterruptedException {
+    List<Disk> drives = new ArrayList<>();
+    List<Disk> detached = new ArrayList<>();
+    for (LocalDisks.Disk disk : wanted.disks()) {
+      Optional<Volume> volume = at.storages().find(VolumeId.parse(disk.volume()));
+      if (volume.isEmpty() && disk.use() != LocalDisks.Use.UNUSED) {
+        throw new Refused(disk.key() + ": '" + disk.volume() + "' does not exist");
+      }
+      new VolumeChains(at.storages())
+          .require(VolumeChains.Operation.REPLICATE, VolumeId.parse(disk.volume()));
+      boolean seen = !disk.key().matches("(efidisk|tpmstate)[0-9]+");
+      String key = disk.use() == LocalDisks.Use.PENDING ? "pending-" + disk.key() : disk.key();
+      volume.ifPresent(
+          found ->
+              (disk.use() == LocalDisks.Use.DRIVE ? drives : detached)
+                  .add(new Disk(key, found, seen)));
+    }
+    if (drives.isEmpty() && detached.isEmpty()) {
+      throw new Refused("VM " + vmid + " has no disks that only this node has");
+    }
+    boolean stopped = at.process(vmid).isEmpty();
+    List<DiskSync> all = new ArrayList<>();
+    for (List<Disk> group : List.of(drives, detached)) {
+      if (group.isEmpty()) {
+        continue;
+      }
+      boolean attached = drives.contains(group.getFirst());
+      DisksAtOnce now =
+          attached
+              ? new DisksAtOnce(at, vmid, group, wish.still())
+              : DisksAtOnce.detached(at, vmid, group);
+      open.add(now);
+      for (Disk disk : group) {
+        String identity =
+            Objects.requireNonNull(catalog.disks().get(disk.volume().id().own().toString()));
+        all.add(new DiskSync(at, wish, disk, now, stopped || !attached, identity, progress));
+      }
+    }
+    return all;
+  }
+
+  private void announce(Arrival arrival) throws IOException, InterruptedException {
+    List<VolumeId> volumes = arrival.disks().stream().map(CopiedDisk::volume).toList();
+    try (SourceTokens tokens = SourceTokens.place(at.storages(), arrival.source(), volumes)) {
+      FutureTask<Mirrors.Peer> listening =
+          new FutureTask<>(() -> host.open(arrival, wish.network()));
+      Thread.ofVirtual().name("replica-open-" + vmid).start(listening);
+      try {
+        for (DisksAtOnce group : open) {
+          group.prepare();
+        }
+      } finally { // what the other node is told next must not overtake this
+        peer = Whole.resultOf(listening);
+      }
+    }
   }
 
   private Answer take() throws IOException, InterruptedException {
     if (peer == null) {
       open();
     }
-    DisksAtOnce now = disksAtOnce();
-    Optional<Backups> agent = freezing.filter(one -> now.isRunning());
-    boolean frozen = agent.isPresent() && agent.get().freeze(vmid, at.config(vmid), progress);
-    try {
-      now.take(this::mark);
-    } finally {
-      if (frozen) {
-        agent.get().thaw(vmid, progress);
-      }
+    Map<String, String> bitmaps = new HashMap<>();
+    disks.forEach(disk -> disk.bitmap().ifPresent(name -> bitmaps.put(disk.key(), name)));
+    DisksAtOnce first = open.getFirst(); // the others do not change
+    if (first.isRunning() && !wish.migrating()) {
+      new GuestFreeze(at)
+          .during(vmid, at.config(vmid), progress, () -> first.take(this::mark, bitmaps));
+    } else {
+      first.take(this::mark, bitmaps);
     }
-    if (disks.stream().anyMatch(disk -> !disk.seen())) {
-      now.identify(); // the program that has only just opened them
+    if (disks.stream().anyMatch(disk -> disk.key().matches("(efidisk|tpmstate)[0-9]+"))) {
+      first.identify(); // the program that has only just opened them
     }
-    List<SentDisk> ready = new ArrayList<>();
-    for (int i = 0; i < disks.size(); i++) {
-      SentDisk disk = new SentDisk(now.blocks(disks.get(i)), now.shown(disks.get(i)));
-      if (unchanged.contains(disks.get(i))) {
-        disk.prepareNothing();
-      } else if (disks.get(i).seen()) {
-        disk.prepare(now.own(disks.get(i)), bitmaps.get(i));
-      }
-      ready.add(disk);
+    for (DiskSync disk : disks) {
+      disk.prepareTransfer();
     }
-    sent = ready;
     return Answer.DONE;
   }
 
-  /** From this moment on the changes of all disks are marked. */
   private void mark() throws IOException, InterruptedException {
-    for (Disk disk : disks) {
-      if (isStill(disk)) {
-        VolumeId volume = disk.volume().id();
-        at.replicas().still().note(vmid, point, volume.own(), at.storages().path(volume));
-      }
-      if (disk.seen()) {
-        new Bitmaps(disksAtOnce().blocks(disk))
-            .add(disksAtOnce().own(disk), Basis.since(wish.job(), point), isKept(disk));
-      }
+    for (DiskSync disk : disks) {
+      disk.mark(point);
     }
-  }
-
-  /** Whether its bitmaps outlive the program that has it open. */
-  private static boolean isKept(Disk disk) {
-    return disk.volume().format() == org.quorate.storage.DiskFormat.QCOW2;
-  }
-
-  private static CopiedDisk copy(Disk disk, Basis basis) {
-    return new CopiedDisk(
-        disk.volume().id().own(), disk.volume().format(), disk.volume().size().bytes(), basis);
-  }
-
-  /** What a disk's copy begins with; marks that are of no use are removed. */
-  private Basis basis(Disk disk) throws IOException, InterruptedException {
-    Bitmaps bitmaps = new Bitmaps(disksAtOnce().blocks(disk));
-    String own = disksAtOnce().own(disk);
-    stored(disk).recall(there.replica(), disksAtOnce().blocks(disk), own);
-    Set<String> reliable = new HashSet<>(bitmaps.of(own, true));
-    Set<String> useless = Basis.useless(wish.job(), there.replica(), reliable);
-    Set<String> broken = bitmaps.of(own, false);
-    useless.addAll(broken.stream().filter(Basis::isOurs).toList());
-    for (String name : useless) {
-      bitmaps.remove(own, name);
-    }
-    reliable.removeAll(useless);
-    CopiedDisk now = copy(disk, Basis.NOTHING);
-    if (!isThere(disk)) {
-      reliable.removeIf(name -> !name.startsWith(Basis.LACKING));
-    }
-    if (there.arriving().stream().noneMatch(o -> isSame(o, now) && o.bytes() == now.bytes())) {
-      reliable.removeIf(name -> name.startsWith(Basis.LACKING));
-    }
-    Basis basis = Basis.of(wish.job(), there.replica(), reliable);
-    if (basis == Basis.NOTHING && isThere(disk) && isUnchanged(disk)) {
-      unchanged.add(disk);
-      return Basis.REPLICA;
-    }
-    return basis;
-  }
-
-  /** Whether nobody can write to a disk whose file does not mark changes. */
-  private boolean isStill(Disk disk) throws IOException {
-    return disk.seen()
-        && !isKept(disk)
-        && at.process(vmid).isEmpty()
-        && StillDisks.isAble(at.storages().path(disk.volume().id()));
-  }
-
-  private boolean isUnchanged(Disk disk) throws IOException {
-    Optional<Point> whole = there.replica().whole();
-    VolumeId volume = disk.volume().id();
-    return isStill(disk)
-        && whole.isPresent()
-        && at.replicas()
-            .still()
-            .isSame(vmid, whole.get(), volume.own(), at.storages().path(volume));
-  }
-
-  /** Whether the replica has the disk, which may have grown since. */
-  private boolean isThere(Disk disk) {
-    CopiedDisk now = copy(disk, Basis.NOTHING);
-    return there.disks().stream().anyMatch(old -> isSame(old, now) && old.bytes() <= now.bytes());
-  }
-
-  private static boolean isSame(CopiedDisk old, CopiedDisk now) {
-    return old.volume().equals(now.volume()) && old.format() == now.format();
   }
 
   private Answer send() throws IOException, InterruptedException {
-    Mirrors.Peer to = peer;
-    if (to == null) {
-      throw new IllegalStateException("nobody listens");
-    }
+    Mirrors.Peer to = Objects.requireNonNull(peer, "nobody listens");
     for (int i = 0; i < disks.size(); i++) {
-      String key = disks.get(i).key();
+      DiskSync disk = disks.get(i);
       try {
-        sent.get(i)
-            .send(
-                to,
-                KeptReplicas.name(i),
-                wish.bytesPerSecond(),
-                () -> !isWanted() && wish.there().getAsBoolean(),
-                DiskCopy.percent(key, progress));
+        disk.send(
+            to,
+            ReplicaReceiver.name(i),
+            wish.bytesPerSecond(),
+            () -> !isWanted() && wish.there().getAsBoolean(),
+            DiskCopy.percent(disk.key(), progress));
       } catch (IOException failed) {
         if (isWanted()) {
           throw new Refused(Replication.PASSED);
         }
-        throw new IOException(key + " could not be copied: " + failed.getMessage(), failed);
+        throw new IOException(
+            "%s could not be copied to node '%s': %s"
+                .formatted(disk.key(), wish.target(), failed.getMessage()),
+            failed);
       }
     }
     return Answer.DONE;
   }
 
   private Answer commit() throws IOException, InterruptedException {
-    if (wish.yields()) {
+    if (!wish.migrating()) {
       close();
     }
-    if (host.complete(vmid, point).replica().has(point)) {
-      return Answer.DONE;
+    if (!host.complete(vmid, point).replica().has(point)) {
+      polling.pause();
+      return Answer.GOING_ON;
     }
-    polling.pause();
-    return Answer.GOING_ON;
+    var unused =
+        at.store()
+            .catalogs()
+            .change(
+                vmid,
+                now ->
+                    now.point(wish.target(), point.id()).isPresent()
+                        ? now.reported(wish.target(), Optional.of(point.id()), volumes(copied()))
+                        : now);
+    return Answer.DONE;
   }
 
   private Answer keep() throws IOException, InterruptedException {
-    String since = Basis.since(wish.job(), point);
     try {
-      for (int i = 0; i < sent.size(); i++) {
-        Disk disk = disks.get(i);
-        if (disk.seen()) {
-          String own = disksAtOnce().own(disk);
-          String lacking = Basis.lacking(wish.job(), point);
-          var known = sent.get(i).keep(own, lacking, since, isKept(disk));
-        }
+      for (DiskSync disk : disks) {
+        disk.keep(point);
       }
     } finally {
       close(); // whoever waits for the guest need not wait for the other node

@@ -9,14 +9,19 @@ import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.Moment;
 import org.quorate.guest.blocks.SentDisk;
 import org.quorate.guest.files.GuestLocks;
+import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Round;
 import org.quorate.guest.replication.nodes.Arrival;
+import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.replication.GuestReplicas;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.storage.process.Whole;
 
 /** Guests' disks that are copied to other nodes again and again, and those that come from there. */
 public final class Replication {
@@ -27,12 +32,10 @@ public final class Replication {
 
   private final Workplace at;
   private final Cluster cluster;
-  private final Backups backups;
 
-  Replication(Workplace at, Cluster cluster, Backups backups) {
+  Replication(Workplace at, Cluster cluster) {
     this.at = at;
     this.cluster = cluster;
-    this.backups = backups;
   }
 
   /**
@@ -42,17 +45,19 @@ public final class Replication {
    * @param bytesPerSecond at most; 0 for no limit
    * @param network the CIDR of the network to use; empty for the cluster's
    * @param there whether the other node still answers
-   * @param yields whether others that want the guest go first
+   * @param migrating whether it is part of a migration, which yields to no other operation and
+   *     copies the disks that cannot be replicated by itself
    * @param still whether the guest does nothing until the copy is made
    * @param inPlace whether the other node has the replica's files open, so that they must stay
    */
   record Wish(
       VmId guest,
+      NodeName target,
       int job,
       long bytesPerSecond,
       Optional<String> network,
       BooleanSupplier there,
-      boolean yields,
+      boolean migrating,
       boolean still,
       boolean inPlace) {}
 
@@ -97,17 +102,20 @@ public final class Replication {
     Wish wish =
         new Wish(
             vmid,
+            target,
             job,
             bytesPerSecond,
             network,
             () -> cluster.online().contains(target),
-            true,
+            false,
             false,
             false);
-    ReplicaSource source =
-        new ReplicaSource(at, Optional.of(backups), wish, cluster.replicas(target), held, progress);
+    ReplicaSource source = new ReplicaSource(at, wish, cluster.replicas(target), held, progress);
     Round end = source.run();
     if (end.stage() == Round.Stage.WHOLE) {
+      for (CopiedDisk disk : source.copied()) {
+        at.storages().deleteForeignReplicationSnapshots(disk.volume());
+      }
       return Optional.of(source.point());
     }
     if (end.reason().equals(PASSED)) {
@@ -119,12 +127,50 @@ public final class Replication {
 
   /** Removes the replica that another node keeps. */
   public void remove(VmId vmid, NodeName target) throws IOException {
-    cluster.replicas(target).remove(vmid);
+    new ReplicaCleanup(at, cluster).remove(vmid, target);
+  }
+
+  /**
+   * Frees this node's replicas of destroyed guests, and sets aside the disks of guests that failed
+   * over to another node.
+   */
+  public void cleanUp() throws IOException, InterruptedException {
+    at.replicas().followNotes();
+  }
+
+  /**
+   * Gives one of this node's guests a catalog if it has none, and records where it is. A guest that
+   * came to its replica is recorded when that is taken over.
+   *
+   * @return empty if the guest is not this node's
+   */
+  public Optional<ReplicaCatalog> register(VmId vmid) throws IOException {
+    return catalogs()
+        .change(vmid, now -> at.replicas().has(vmid) ? now : now.ownedBy(at.settings().node()));
+  }
+
+  /** What the snapshots of a guest with a replication job mean for it; empty if nothing. */
+  public Optional<String> snapshotWarning(VmId vmid) throws IOException {
+    return catalogs()
+        .lookup()
+        .of(vmid, at.settings().node())
+        .flatMap(GuestReplicas::migrationObstacle)
+        .map(
+            why ->
+                "VM "
+                    + vmid
+                    + " cannot migrate now, and loses its snapshots in a failover: "
+                    + why);
+  }
+
+  /** The identities and recovery points of replicated guests. */
+  public ReplicaCatalogs catalogs() {
+    return at.store().catalogs();
   }
 
   /** As {@link ReplicaHost#holding}, on the node that keeps it. */
   public Holding holding(VmId guest) throws IOException {
-    return at.replicas().holding(guest);
+    return Whole.get(() -> at.replicas().holding(guest));
   }
 
   /** As {@link ReplicaHost#open}, on the node that keeps it. */

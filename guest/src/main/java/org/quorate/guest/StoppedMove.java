@@ -1,7 +1,6 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.migration.Terms;
@@ -26,9 +25,11 @@ record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster
         conditions.requireReachableDisks(vmid, config, target);
       }
       CopiedDisks copied = new CopiedDisks(at, terms.storages());
-      if (!conditions.localDrives(config).isEmpty() || copied.renames(vmid, config)) {
+      if (conditions.syncsReplica(vmid, config, target)) {
+        toReplica(vmid, config, target, copied, terms, progress);
+      } else if (!conditions.localDrives(config).isEmpty() || copied.renames(vmid, config)) {
         conditions.requireNoSnapshots(config);
-        send(vmid, config, target, copied, terms, progress);
+        new StoppedCopy(at, cluster, copied, terms).run(vmid, config, target, progress);
       } else {
         at.store().handOver(vmid, target);
         at.tidy(vmid);
@@ -37,7 +38,8 @@ record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster
     }
   }
 
-  private void send(
+  /** Syncs the replicated disks and copies the others. */
+  private void toReplica(
       VmId vmid,
       VmConfig config,
       NodeName target,
@@ -45,50 +47,15 @@ record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster
       Terms terms,
       Progress progress)
       throws IOException, InterruptedException {
-    ReplicaHandOver replica =
-        new ReplicaHandOver(at, vmid, () -> cluster.replicas(target), terms, progress);
-    boolean kept = replica.isPossible();
-    if (kept) {
-      copied.requireSameNames(vmid, config, target);
-      conditions.requireReachableDisks(vmid, config, target);
-      progress.line("bringing the VM's replica on node '" + target + "' up to date");
-    } else if (!terms.localDisks()) {
-      throw new Refused("node '" + target + "' has no replica of VM " + vmid + " any more");
-    } else if (copied.renames(vmid, config) || !areFiles(config)) {
-      new StoppedCopy(at, cluster, copied, terms).run(vmid, config, target, progress);
-      return;
+    progress.line("bringing the VM's replica on node '" + target + "' up to date");
+    new ReplicaHandOver(at, vmid, target, () -> cluster.replicas(target), terms, progress)
+        .finish(() -> cluster.online().contains(target), false);
+    CopiedDisks others = copied.except(ReplicatedDisks.of(at, config, target).keys(config));
+    if (others.of(vmid, config).isEmpty()) {
+      at.store().handOver(vmid, target);
+      at.tidy(vmid);
     } else {
-      progress.line("copying the disks that only this node has to node '" + target + "'");
-    }
-    replica.finish(() -> cluster.online().contains(target), false);
-    at.store().handOver(vmid, target);
-    at.tidy(vmid);
-    if (!kept) {
-      free(vmid, progress);
-    }
-  }
-
-  /** Whether the way of replicas is open, on which a copy that broke off goes on later. */
-  private boolean areFiles(VmConfig config) throws IOException {
-    for (Drive drive : conditions.localDrives(config)) {
-      var volume = drive.volume();
-      boolean able =
-          volume.isPresent()
-              && at.storages().definition(volume.get().storage()).isDirectory()
-              && drive.properties().flag("replicate", true);
-      if (!able) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** The disks here are the guest's no more, and nobody asked for a replica. */
-  private void free(VmId vmid, Progress progress) throws InterruptedException {
-    try {
-      at.replicas().remove(vmid);
-    } catch (IOException | Refused left) {
-      progress.warn("the VM's former disks are left on this node: " + left.getMessage());
+      new StoppedCopy(at, cluster, others, terms).run(vmid, config, target, progress);
     }
   }
 }

@@ -19,6 +19,7 @@ import org.quorate.guest.replication.Basis;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.process.Program;
 import org.quorate.testing.Suite;
 
@@ -152,6 +153,25 @@ class KernelStoragesTest extends ReplicatedGuest {
 
   @ParameterizedTest
   @ValueSource(strings = {"thin", "zfs"})
+  void aTemplateKeepsItsReplica(String storage) throws Exception {
+    with(storage + ":0.02");
+    write(source, "-P 5 1M 1M");
+    source.stop(VM, false, Progress.SILENT);
+    source.clones().template(VM, progress);
+
+    copy(source, NODE2);
+    copy(source, NODE2);
+    source.handOver(VM, NODE2, false, progress);
+
+    VolumeId base = VolumeId.parse(disk(destination));
+    new Storages(dir.resolve("pve/node2.cfg"), NODE2).activate(base);
+    reads(device(storage, NODE2, base.name()), "-P 5 1M 1M");
+    destination.destroy(VM, false, false, progress);
+    assertThat(volumes(storage, NODE1)).noneMatch(name -> name.startsWith("base-"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
   void aVolumesReplicaIsAlwaysWholeAndTakesItsPlace(String storage) throws Exception {
     with(storage + ":0.02");
     write(source, "-P 5 1M 1M");
@@ -159,6 +179,11 @@ class KernelStoragesTest extends ReplicatedGuest {
     assertThat(bases(destination)).containsExactly(Basis.NOTHING);
     Path replica = device(storage, NODE2, "vm-100-disk-0");
     reads(replica, "-P 5 1M 1M", "-P 0 2M 1M");
+    if (storage.equals("thin")) {
+      List<String> used =
+          List.of("lvs", "--noheadings", "-o", "data_percent", "node2/vm-100-disk-0");
+      assertThat(Double.parseDouble(Program.run(used, LIMIT).output().strip())).isLessThan(20);
+    }
     write(source, "-P 6 2M 1M");
     copy(source, NODE2);
     assertThat(bases(destination)).containsExactly(Basis.REPLICA);

@@ -56,6 +56,7 @@ record NodeKeys(Path dir) {
         "pve/pve-root-ca.pem");
     identity(TwoNodes.NODE1);
     identity(TwoNodes.NODE2);
+    identity(TwoNodes.NODE3);
   }
 
   private void identity(NodeName node) throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +23,10 @@ import org.quorate.guest.ReplicatedDisks.Disk;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.Moment;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.copy.FailingTargets;
 import org.quorate.model.VmId;
+import org.quorate.storage.Volume;
 import org.quorate.testing.Suite;
 
 /** Point-in-time copies harm neither the running guest nor its host. */
@@ -74,7 +77,12 @@ class RunningBackupTest {
   }
 
   private List<Disk> disks() throws IOException {
-    return ReplicatedDisks.of(node.at, node.guests.config(VM)).disks();
+    List<Disk> disks = new ArrayList<>();
+    for (Drive drive : Drive.in(node.guests.config(VM).values())) {
+      Volume volume = node.at.storages().find(drive.volume().orElseThrow()).orElseThrow();
+      disks.add(new Disk(drive.key(), volume, drive.bus().isGuests()));
+    }
+    return disks;
   }
 
   /** Copies the view of the first disk, or the part that a bitmap of the view marks, to a file. */

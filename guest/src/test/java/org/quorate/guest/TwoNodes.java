@@ -5,12 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +25,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.Room;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.NodeName;
@@ -34,6 +38,9 @@ abstract class TwoNodes {
   static final NodeName NODE1 = new NodeName("node1");
   static final NodeName NODE2 = new NodeName("node2");
 
+  /** Only keeps replicas. */
+  static final NodeName NODE3 = new NodeName("node3");
+
   /** The host of bin/test-storages is emulated. */
   static final Duration LIMIT = Duration.ofMinutes(Boolean.getBoolean("quorate.test.host") ? 5 : 1);
 
@@ -45,6 +52,8 @@ abstract class TwoNodes {
 
   Guests source;
   Guests destination;
+  private Guests third;
+  final Set<NodeName> offline = new HashSet<>();
   boolean quorate = true;
   final AtomicReference<Target> way = new AtomicReference<>();
   final List<String> log = new ArrayList<>();
@@ -65,7 +74,7 @@ abstract class TwoNodes {
   @BeforeEach
   void twoNodes() throws Exception {
     Files.createDirectories(dir.resolve("store"));
-    for (NodeName node : List.of(NODE1, NODE2)) {
+    for (NodeName node : List.of(NODE1, NODE2, NODE3)) {
       Files.createDirectories(dir.resolve("pve/nodes/" + node + "/qemu-server"));
       Files.writeString(
           dir.resolve("pve/" + node + ".cfg"),
@@ -85,6 +94,13 @@ abstract class TwoNodes {
     source.start(VM, false, Progress.SILENT);
   }
 
+  Guests guests(NodeName node) {
+    if (node.equals(NODE3) && third == null) {
+      third = node(NODE3, "run3");
+    }
+    return node.equals(NODE3) ? third : node.equals(NODE1) ? source : destination;
+  }
+
   Guests node(NodeName node, String run) {
     return node(node, run, TestedQemu.BINARY);
   }
@@ -101,7 +117,9 @@ abstract class TwoNodes {
 
           @Override
           public Set<NodeName> online() {
-            return Set.of(NODE1, NODE2);
+            return Stream.of(NODE1, NODE2, NODE3)
+                .filter(one -> !offline.contains(one) && (third != null || !one.equals(NODE3)))
+                .collect(Collectors.toSet());
           }
 
           @Override
@@ -116,7 +134,7 @@ abstract class TwoNodes {
 
           @Override
           public ReplicaHost replicas(NodeName of) {
-            return new DirectReplicas(of.equals(NODE1) ? source : destination);
+            return new DirectReplicas(guests(of));
           }
         });
   }

@@ -252,7 +252,7 @@ final class MigrateMethods {
   /** Whether the target has all of the disks that only this node has, but for their changes. */
   private boolean isReplicated(VmId vmid, VmConfig config, NodeName target) throws IOException {
     MigrationConditions conditions = guests.migrationConditions();
-    return !conditions.localDrives(config).isEmpty()
+    return conditions.syncsReplica(vmid, config, target)
         && conditions.obstacles(vmid, config, target).isEmpty();
   }
 

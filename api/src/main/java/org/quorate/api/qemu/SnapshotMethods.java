@@ -151,7 +151,10 @@ final class SnapshotMethods implements MethodSet {
     return task(
         call,
         "qmsnapshot",
-        log -> guests.snapshots().take(vmid, name, description, memory, new TaskProgress(log)));
+        log -> {
+          guests.snapshots().take(vmid, name, description, memory, new TaskProgress(log));
+          guests.replication().snapshotWarning(vmid).ifPresent(log::warn);
+        });
   }
 
   private Object delete(Call call) throws IOException {

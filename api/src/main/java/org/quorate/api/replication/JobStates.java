@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -41,13 +41,14 @@ final class JobStates {
     return states.getOrDefault(id, JobState.NEW);
   }
 
-  synchronized void change(String id, UnaryOperator<JobState> change) throws IOException {
-    states.put(id, change.apply(of(id)));
+  synchronized void put(String id, JobState state) throws IOException {
+    states.put(id, state);
     write();
   }
 
-  synchronized void forget(String id) throws IOException {
-    if (states.remove(id) != null) {
+  /** Forgets those of all other jobs. */
+  synchronized void retain(Set<String> ids) throws IOException {
+    if (states.keySet().retainAll(ids)) {
       write();
     }
   }

@@ -3,7 +3,6 @@ package org.quorate.api.replication;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -67,25 +66,14 @@ public final class NodeReplicationMethods implements MethodSet {
   }
 
   private Object list(Call call) throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<Section> visible = new ArrayList<>();
     for (Section job : jobs.here()) {
       boolean wanted = call.optional("guest").map(id -> job.id().startsWith(id + "-")).orElse(true);
       if (wanted && ReplicationMethods.mayLook(call, job.id())) {
-        rows.add(row(job));
+        visible.add(job);
       }
     }
-    return rows;
-  }
-
-  private Map<String, Object> row(Section job) {
-    Map<String, Object> row = ReplicationMethods.row(job);
-    row.put("vmtype", "qemu");
-    jobs.state(job.id()).into(row);
-    jobs.next(job).ifPresent(time -> row.put("next_sync", time));
-    if (jobs.isRunning(job.id())) {
-      row.put("pid", ProcessHandle.current().pid());
-    }
-    return row;
+    return jobs.statuses(visible).stream().map(jobs::row).toList();
   }
 
   private Section job(Call call) throws IOException {
@@ -101,7 +89,7 @@ public final class NodeReplicationMethods implements MethodSet {
 
   private Object status(Call call) throws IOException {
     call.require("/vms/" + ReplicationJob.guest(call.path("id")), "VM.Audit");
-    return row(job(call));
+    return jobs.row(jobs.statuses(List.of(job(call))).getFirst());
   }
 
   private Object log(Call call) throws IOException {
@@ -116,7 +104,7 @@ public final class NodeReplicationMethods implements MethodSet {
 
   private @Nullable Object scheduleNow(Call call) throws IOException {
     call.require("/vms/" + ReplicationJob.guest(call.path("id")), "VM.Replicate");
-    jobs.scheduleNow(job(call).id());
+    jobs.scheduleNow(job(call));
     return null;
   }
 }

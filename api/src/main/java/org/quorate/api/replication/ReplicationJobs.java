@@ -7,25 +7,34 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.quorate.api.ApiException;
 import org.quorate.api.sections.SectionFile;
 import org.quorate.guest.Guests;
 import org.quorate.guest.Progress;
 import org.quorate.guest.Refused;
+import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
+import org.quorate.model.replication.GuestReplicas;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.model.replication.ReplicaLookup;
+import org.quorate.model.replication.ReplicaState;
 import org.quorate.model.replication.ReplicaTimes;
 import org.quorate.model.replication.ReplicationJob;
 import org.slf4j.Logger;
@@ -52,8 +61,11 @@ public final class ReplicationJobs {
   private final Path logs;
   private final JobStates states;
 
+  /** Set while the cleanup thread runs. */
+  private final AtomicBoolean cleaning = new AtomicBoolean();
+
   /** The guests that are being copied, with the job that does it; one job of a guest at a time. */
-  private final java.util.Map<VmId, String> running = new ConcurrentHashMap<>();
+  private final Map<VmId, String> running = new ConcurrentHashMap<>();
 
   /**
    * @param state where the node keeps what it remembers of its jobs
@@ -100,6 +112,8 @@ public final class ReplicationJobs {
       return;
     }
     try {
+      maintain();
+      cleanUpInBackground();
       for (Section job : due()) {
         VmId guest = ReplicationJob.guest(job.id());
         if (running.size() < AT_ONCE && running.putIfAbsent(guest, job.id()) == null) {
@@ -117,6 +131,39 @@ public final class ReplicationJobs {
       }
     } catch (IOException | RuntimeException again) {
       LOG.warn("replication waits: {}", again.getMessage());
+    }
+  }
+
+  /** A storage that hangs must not stop the jobs on the others. */
+  private void cleanUpInBackground() {
+    if (cleaning.compareAndSet(false, true)) {
+      Thread.ofVirtual()
+          .name("replication-cleanup")
+          .start(
+              () -> {
+                try {
+                  guests.replication().cleanUp();
+                } catch (IOException | RuntimeException later) {
+                  LOG.warn("obsolete replicas are removed later: {}", later.getMessage());
+                } catch (InterruptedException ending) {
+                  Thread.currentThread().interrupt();
+                } finally {
+                  cleaning.set(false);
+                }
+              });
+    }
+  }
+
+  /** Reverses the jobs of guests that have arrived, and forgets those of guests that left. */
+  void maintain() throws IOException {
+    Set<String> ids = new HashSet<>();
+    for (Section job : here()) {
+      ids.add(job.id());
+      var stored = follow(job);
+    }
+    if (guests.isQuorate()) { // else the jobs may only seem to be gone
+      states.retain(ids);
+      publish();
     }
   }
 
@@ -143,52 +190,77 @@ public final class ReplicationJobs {
   /** Those whose time has come, the one that waited longest first. */
   List<Section> due() throws IOException {
     long now = clock.instant().getEpochSecond();
-    List<Section> due = new ArrayList<>();
-    for (Section job : here()) {
-      if (next(job).filter(time -> time <= now).isPresent()) {
-        due.add(job);
+    List<JobStatus> due = new ArrayList<>();
+    for (JobStatus status : statuses(here())) {
+      // A replica of an earlier release has no identities until it was synced once more.
+      boolean upgraded = status.state().subject() == null;
+      if (status.next(now).filter(time -> time <= now || upgraded).isPresent()) {
+        due.add(status);
       }
     }
-    due.sort(java.util.Comparator.comparing(job -> states.of(job.id()).lastTry()));
-    return due;
+    due.sort(Comparator.comparing(status -> status.state().lastTry()));
+    return due.stream().map(JobStatus::job).toList();
   }
 
-  JobState state(String id) {
-    return states.of(id);
+  List<JobStatus> statuses(List<Section> jobs) throws IOException {
+    if (jobs.isEmpty()) {
+      return List.of();
+    }
+    ReplicaLookup lookup = catalogs().lookup();
+    List<JobStatus> statuses = new ArrayList<>();
+    for (Section section : jobs) {
+      VmId guest = ReplicationJob.guest(section.id());
+      Optional<ReplicaCatalog> catalog = catalogs().read(guest);
+      Section job = JobReversal.on(node, section, catalog);
+      Optional<GuestReplicas> replicas = lookup.of(guest, node);
+      JobState state = states.of(job.id());
+      long created = replicas.map(all -> all.disks().createdSeconds()).orElse(0L);
+      boolean current =
+          state.subject() == null
+              ? catalog.isEmpty() && state.lastTry() >= created
+              : subject(job, catalog).equals(state.subject());
+      statuses.add(new JobStatus(job, current ? state : JobState.NEW, replicas));
+    }
+    return statuses;
   }
 
-  boolean isRunning(String id) {
-    return running.containsValue(id);
+  /** The row of the API for a job. */
+  Map<String, Object> row(JobStatus status) {
+    Map<String, Object> row = ReplicationMethods.row(status.job());
+    row.put("vmtype", "qemu");
+    status.into(row, node, clock.instant().getEpochSecond());
+    if (running.containsValue(status.job().id())) {
+      row.put("pid", ProcessHandle.current().pid());
+    }
+    return row;
   }
 
-  /** When it runs next, in seconds since 1970; empty for one that rests or cannot be read. */
-  Optional<Long> next(Section section) {
-    JobState state = states.of(section.id());
-    try {
-      ReplicationJob job = ReplicationJob.of(section);
-      boolean ending = job.removal() != ReplicationJob.Removal.NONE;
-      if (!job.enabled() && !ending) {
-        return Optional.empty();
-      }
-      if (state.failures() > 0 && !state.wanted()) {
-        return Optional.of(state.retry());
-      }
-      if (state.wanted() || state.lastTry() == 0 || ending) {
-        long pause = state.lastTry() == 0 ? 0 : JobState.PASSED_SECONDS;
-        return Optional.of(state.lastTry() + pause);
-      }
-      LocalDateTime last =
-          LocalDateTime.ofInstant(Instant.ofEpochSecond(state.lastTry()), ZoneId.systemDefault());
-      return job.schedule()
-          .after(last)
-          .map(time -> time.atZone(ZoneId.systemDefault()).toEpochSecond());
-    } catch (InvalidInput unreadable) {
-      return Optional.empty();
+  private ReplicaCatalogs catalogs() {
+    return guests.replication().catalogs();
+  }
+
+  private static String subject(Section job, Optional<ReplicaCatalog> catalog) {
+    return catalog.map(ReplicaCatalog::identity).orElse("") + " " + job.get("target").orElse("");
+  }
+
+  /** Changes a job's state, which starts anew if it was about another guest or target. */
+  private void change(Section job, String subject, UnaryOperator<JobState> change)
+      throws IOException {
+    synchronized (states) {
+      JobState state = states.of(job.id());
+      boolean current = subject.equals(state.subject());
+      states.put(job.id(), change.apply(current ? state : JobState.NEW).about(subject));
     }
   }
 
-  void scheduleNow(String id) throws IOException {
-    states.change(id, JobState::now);
+  /** The subject of a job's state from now on; its guest gets an identity if it has none. */
+  private String identify(Section job) throws IOException {
+    return subject(job, guests.replication().register(ReplicationJob.guest(job.id())));
+  }
+
+  void scheduleNow(Section section) throws IOException {
+    Section job = follow(section);
+    change(job, identify(job), JobState::now);
   }
 
   /** What it said when it last ran. */
@@ -204,15 +276,23 @@ public final class ReplicationJobs {
   void run(Section section) {
     String id = section.id();
     long began = clock.millis();
+    Section job = section;
+    String subject = subject(section, Optional.empty());
     try {
-      states.change(id, state -> state.begun(began / 1000));
+      boolean setBack = statuses(List.of(job)).getFirst().ranInTheFuture(began / 1000);
+      job = follow(job);
+      subject = identify(job);
+      change(job, subject, state -> state.begun(began / 1000));
       Files.createDirectories(logs);
       try (PrintWriter log =
           new PrintWriter(Files.newBufferedWriter(logs.resolve(id), StandardCharsets.UTF_8))) {
         Progress progress = new Lines(log, clock);
         progress.line(id + ": start replication job");
+        if (setBack) {
+          progress.warn("the last run lies in the future: the clock went back");
+        }
         try {
-          run(followed(section, progress), progress, began);
+          run(job, subject, progress, began);
           progress.line(id + ": end replication job");
         } catch (IOException | InvalidInput | Refused | ApiException failed) {
           progress.line(id + ": end replication job with error: " + failed.getMessage());
@@ -222,86 +302,82 @@ public final class ReplicationJobs {
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException failed) {
-      fail(id, failed);
+      fail(job, subject, failed);
     }
   }
 
-  /**
-   * The job as it is where its guest is now: after a failover or a move to the node that had the
-   * copies, they go to the one that the guest came from.
-   */
-  private ReplicationJob followed(Section section, Progress progress) {
-    ReplicationJob job = ReplicationJob.of(section);
-    Optional<NodeName> before = job.source().filter(source -> !source.equals(node));
-    if (!job.target().equals(node) && before.isEmpty() && job.source().isPresent()) {
-      return job;
+  /** The job as it has to be on this node; {@code replication.cfg} says so afterwards. */
+  private Section follow(Section section) throws IOException {
+    VmId guest = ReplicationJob.guest(section.id());
+    Section stored = file.read().section(section.id()).orElse(section);
+    if (JobReversal.on(node, stored, catalogs().read(guest)).equals(stored)) {
+      return stored;
     }
-    NodeName target = job.target();
-    if (target.equals(node)) {
-      target =
-          before.orElseThrow(
-              () ->
-                  new InvalidInput(
-                      "VM "
-                          + job.guest()
-                          + " is on the node that job '"
-                          + job.id()
-                          + "' copies it to: delete the job and make another one"));
-      progress.line("VM " + job.guest() + " is here now: its copies go to node '" + target + "'");
+    // A new catalog finds the replicas of an earlier release by the job's former direction.
+    Optional<ReplicaCatalog> catalog = guests.replication().register(guest);
+    if (catalog.isEmpty()) {
+      return stored; // the guest has left again
     }
-    String aim = target.value();
     file.edit(
         Optional.empty(),
         config ->
             config
                 .section(section.id())
-                .map(now -> config.with(now.with("target", aim).with("source", node.value())))
+                .map(now -> config.with(JobReversal.on(node, now, catalog)))
                 .orElse(config));
-    return ReplicationJob.of(section.with("target", aim).with("source", node.value()));
+    return JobReversal.on(node, stored, catalog);
   }
 
-  private void run(ReplicationJob job, Progress progress, long began)
+  private void run(Section section, String subject, Progress progress, long began)
       throws IOException, InterruptedException {
+    ReplicationJob job = ReplicationJob.of(section);
+    boolean hasTarget = !job.target().equals(node);
     if (job.removal() == ReplicationJob.Removal.NONE) {
+      if (!hasTarget) {
+        throw new InvalidInput(JobReversal.noTarget(job.id()));
+      }
       Optional<Long> moment = replicator.copy(job, progress);
       double seconds = (clock.millis() - began) / 1000.0;
-      states.change(
-          job.id(),
+      change(
+          section,
+          subject,
           state -> moment.map(time -> state.done(time, seconds)).orElseGet(state::passed));
-      tell();
-      return;
-    }
-    if (job.removal() == ReplicationJob.Removal.FULL) {
-      replicator.remove(job, progress);
-    }
-    file.edit(Optional.empty(), config -> config.without(job.id()));
-    states.forget(job.id());
-    tell();
-  }
-
-  /** Lets the other nodes know how old the copies are, also when this one is lost. */
-  private synchronized void tell() throws IOException {
-    List<ReplicaTimes.Replica> replicas = new ArrayList<>();
-    for (Section section : here()) {
-      long moment = states.of(section.id()).lastSync();
-      Optional<String> target = section.get("target").filter(name -> !name.equals(node.value()));
-      if (moment > 0 && target.isPresent()) {
-        replicas.add(new ReplicaTimes.Replica(section.id(), new NodeName(target.get()), moment));
+    } else {
+      if (job.removal() == ReplicationJob.Removal.FULL && hasTarget) {
+        replicator.remove(job, progress);
       }
+      file.edit(Optional.empty(), config -> config.without(job.id()));
+      change(section, "", state -> JobState.NEW);
     }
-    tree.write(ReplicaTimes.path(node), ReplicaTimes.text(replicas));
+    publish();
   }
 
-  private void fail(String id, Exception failed) {
-    String why = String.valueOf(failed.getMessage());
+  /** Keeps the file up to date from which HA managers of earlier releases learn of replicas. */
+  private synchronized void publish() throws IOException {
+    List<ReplicaTimes.Replica> replicas = new ArrayList<>();
+    for (JobStatus status : statuses(here())) {
+      status
+          .replica()
+          .filter(ReplicaState::canStart)
+          .map(one -> new ReplicaTimes.Replica(status.job().id(), one.node(), one.seconds()))
+          .ifPresent(replicas::add);
+    }
+    String text = ReplicaTimes.text(replicas);
+    if (!tree.read(ReplicaTimes.path(node)).orElse("").equals(text)) {
+      tree.write(ReplicaTimes.path(node), text);
+    }
+  }
+
+  private void fail(Section job, String subject, Exception failed) {
+    String why = String.valueOf(failed.getMessage()).strip().replaceAll("\\s*\\R\\s*", "; ");
     boolean away =
         failed.getCause() instanceof ApiException told
             && told.status() == RemoteReplicas.CONNECT_FAILED;
-    LOG.warn("replication job {}: {}", id, why);
+    LOG.warn("replication job {}: {}", job.id(), why);
     try {
-      states.change(id, state -> away ? state.away(why) : state.failed(why));
+      change(job, subject, state -> away ? state.away(why) : state.failed(why));
     } catch (IOException unwritable) {
-      LOG.warn("replication job {}: {}", id, unwritable.getMessage());
+      LOG.warn("replication job {}: {}", job.id(), unwritable.getMessage());
     }
   }
 

@@ -18,6 +18,7 @@ import org.quorate.api.sections.SectionFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.replication.ReplicationJob;
@@ -123,6 +124,7 @@ public final class ReplicationMethods implements MethodSet {
     row.put("guest", number(job.id().replaceFirst("-.*", "")));
     row.put("jobnum", number(job.id().replaceFirst(".*-", "")));
     job.properties().forEach((key, value) -> row.put(key, number(value)));
+    job.get("disable").flatMap(Flag::parse).ifPresent(off -> row.put("disable", off ? 1L : 0L));
     for (String text : List.of("comment", "schedule")) {
       job.get(text).ifPresent(value -> row.put(text, value));
     }
@@ -200,7 +202,7 @@ public final class ReplicationMethods implements MethodSet {
       String key = given.getKey();
       if (!List.of("id", "type", "delete", "digest").contains(key)) {
         String value = given.getValue().replace("\n", " ").strip();
-        boolean off = value.isEmpty() || key.equals("disable") && value.equals("0");
+        boolean off = value.isEmpty() || key.equals("disable") && Flag.isOff(value);
         job = off ? job.without(key) : job.with(key, value);
       }
     }

@@ -525,7 +525,7 @@ class QemuMethodsTest {
     assertThat(answer.get("local_disks")).asString().contains("local:100/vm-100-disk-0.raw");
     Map<String, String> there = Map.of("target", "node2", "online", "1");
     assertThat(call(Verb.POST, GUESTS + "/100/migrate", there)).asString().contains(":qmigrate:");
-    assertThat(log).last().isEqualTo("TASK ERROR: node 'node2' keeps no replicas");
+    assertThat(log).last().isEqualTo("TASK ERROR: there is no node 'node2'");
     Map<String, String> plain = Map.of("target", "node2", "migration_type", "insecure");
     assertThat(call(Verb.POST, GUESTS + "/100/migrate", plain)).asString().contains(":qmigrate:");
     MethodTable forAll =
@@ -551,7 +551,7 @@ class QemuMethodsTest {
   @Test
   void onlyRootAndOtherNodesMaySendAGuestHere() {
     assertThat(new MigrationTargetMethods(guestless(), vmid -> true).methods())
-        .hasSize(6)
+        .hasSize(7)
         .allMatch(method -> method.permission() instanceof Permission.RootOnly);
     create(Map.of());
     assertThatThrownBy(() -> call(Verb.POST, GUESTS + "/101/incoming", ARRIVAL))

@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.Guests;
@@ -22,7 +21,10 @@ import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.files.StillDisks;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.replication.ReplicaLookup;
+import org.quorate.model.replication.ReplicaState;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
 
@@ -97,7 +99,7 @@ class ReleasedGuestsTest {
   }
 
   @Test
-  void replicationContinuesIncrementally() throws Exception {
+  void theReplicaRecordIsRead() throws Exception {
     ReleasedNode source = ReleasedNode.unpack("node1", directory.resolve("1"));
     ReleasedNode target = ReleasedNode.unpack("node2", directory.resolve("2"));
 
@@ -111,7 +113,10 @@ class ReleasedGuestsTest {
                 List.of(
                     new CopiedDisk(REPLICATED_DISK, DiskFormat.QCOW2, DISK_BYTES, Basis.NOTHING)),
                 List.of()));
-    assertThat(Basis.of(record.job(), record.replica(), bitmaps(source))).isEqualTo(Basis.REPLICA);
+    ReplicaLookup lookup = source.guests().replication().catalogs().lookup();
+    assertThat(lookup.of(REPLICATED, new NodeName("node1")).orElseThrow().replicas().values())
+        .containsExactly(
+            new ReplicaState(new NodeName("node2"), RECOVERY_POINT.seconds(), 0, List.of()));
     assertContent(source, REPLICATED_DISK, REPLICATED_CONTENT);
   }
 
@@ -132,9 +137,6 @@ class ReleasedGuestsTest {
     }
 
     assertThat(guests.replication().holding(REPLICATED)).isEqualTo(Holding.NONE);
-    assertThat(bitmaps(node))
-        .as("changes since the recovery point are tracked for the failback")
-        .containsExactly(Basis.since(0, RECOVERY_POINT));
     assertContent(node, REPLICATED_DISK, REPLICATED_CONTENT);
   }
 
@@ -157,13 +159,6 @@ class ReleasedGuestsTest {
 
     Files.setLastModifiedTime(disk, FileTime.from(modified.plusSeconds(1)));
     assertThat(records.isSame(guest, point, volume, disk)).isFalse();
-  }
-
-  private static Set<String> bitmaps(ReleasedNode node) throws Exception {
-    return Set.copyOf(
-        ReleasedNode.info(node.storages().path(REPLICATED_DISK))
-            .at("/format-specific/data/bitmaps")
-            .findValuesAsString("name"));
   }
 
   private static void assertContent(ReleasedNode node, VolumeId disk, byte[] expected)

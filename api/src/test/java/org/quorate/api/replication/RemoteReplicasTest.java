@@ -38,7 +38,7 @@ class RemoteReplicasTest {
   private static final Point POINT = Point.of(7, 1_766_520_000);
   private static final CopiedDisk DISK =
       new CopiedDisk(
-          VolumeId.parse("local:100/vm-100-disk-0.qcow2"), DiskFormat.QCOW2, 1 << 20, Basis.REST);
+          VolumeId.parse("local:100/vm-100-disk-0.raw"), DiskFormat.RAW, 1 << 20, Basis.REST);
 
   @TempDir private Path dir;
   private Holdings holdings;
@@ -50,6 +50,11 @@ class RemoteReplicasTest {
     GuestSettings settings =
         GuestSettings.of(NODE2, pve, dir.resolve("run")).withState(dir.resolve("state"));
     holdings = new Holdings(settings.replicas());
+    Files.writeString(
+        pve.resolve("storage.cfg"), "dir: local\n\tpath " + dir + "\n\tcontent images\n");
+    Files.write(
+        Files.createDirectories(dir.resolve("images/100")).resolve("vm-100-disk-0.raw"),
+        new byte[1 << 20]);
     Guests guests = new Guests(settings, new Storages(pve.resolve("storage.cfg"), NODE2));
     MethodTable table = new MethodTable(List.of(new ReplicaHostMethods(guests.replication())));
     host =

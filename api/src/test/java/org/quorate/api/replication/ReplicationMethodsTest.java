@@ -238,8 +238,6 @@ class ReplicationMethodsTest {
     runDue();
     assertThat(done).containsExactly("copied 100-0 to node3");
     assertThat(file).content().contains("\ttarget node3\n\tsource node1\n");
-    assertThat(dir.resolve("pve/nodes/node1/replicas"))
-        .hasContent("100-0 node3 " + instant().getEpochSecond());
   }
 
   @Test

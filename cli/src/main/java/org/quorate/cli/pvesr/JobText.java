@@ -63,7 +63,7 @@ final class JobText {
               next > 0 && next <= now || next == 0 && isEnabled(job) ? "pending" : time(next),
               text(job, "duration", "-"),
               text(job, "fail_count", "0"),
-              job.get("pid") != null ? "SYNCING" : text(job, "error", "OK"));
+              job.get("pid") != null ? "SYNCING" : state(job));
     }
     return 0;
   }
@@ -73,6 +73,17 @@ final class JobText {
       job.forEach((key, value) -> session.out().println(key + ": " + value));
     }
     return 0;
+  }
+
+  /** OK only for a replica that exists and has the guest's present disks. */
+  private static String state(Map<?, ?> job) {
+    if (job.get("error") != null) {
+      return text(job, "error", "");
+    }
+    if (Rows.number(job, "last_sync") == 0) {
+      return "no replica yet";
+    }
+    return job.get("warning") == null ? "OK" : "OK (" + job.get("warning") + ")";
   }
 
   private static String target(Map<?, ?> job) {

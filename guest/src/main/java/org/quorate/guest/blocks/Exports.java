@@ -41,18 +41,18 @@ public final class Exports {
 
   /** Opens a disk; its name is its node's. */
   public void add(String node) throws IOException, InterruptedException {
-    blocks.execute(
-        "block-export-add",
-        Map.of("type", "nbd", "id", node, "node-name", node, "name", node, "writable", true));
+    add(node, node);
   }
 
-  /** Nobody writes any more, and what was written is in the disks' files. */
-  public void close() throws IOException, InterruptedException {
+  /** Exports a node under another name. */
+  public void add(String name, String node) throws IOException, InterruptedException {
+    blocks.execute(
+        "block-export-add",
+        Map.of("type", "nbd", "id", name, "node-name", node, "name", name, "writable", true));
+  }
+
+  /** Ends all exports; their nodes stay open. */
+  public void stop() throws IOException, InterruptedException {
     blocks.execute("nbd-server-stop", Map.of());
-    for (String node : blocks.nodes()) {
-      if (node.startsWith("disk")) {
-        blocks.remove(node);
-      }
-    }
   }
 }

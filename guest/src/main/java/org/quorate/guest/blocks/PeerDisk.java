@@ -58,6 +58,7 @@ record PeerDisk(Blocks blocks, String node) {
     Map<String, Object> disk = new HashMap<>();
     disk.put("driver", "nbd");
     disk.put("node-name", node);
+    disk.put("discard", "unmap"); // else zeros are sent with NO_HOLE and take space
     disk.put(
         "server",
         Map.of("type", "inet", "host", peer.address(), "port", Integer.toString(peer.port())));

@@ -3,7 +3,6 @@ package org.quorate.guest.blocks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,6 @@ import org.quorate.storage.process.Whole;
  */
 public record RecalledBitmap(Blocks blocks, String node, DiskSize size, Path scratch) {
   private static final String RECALLED = "recalled";
-  private static final Duration LIMIT = Duration.ofMinutes(10);
 
   /** qemu-io writes less than 2 GiB at once. */
   private static final int PARTS_AT_ONCE = 1024;
@@ -96,7 +94,9 @@ public record RecalledBitmap(Blocks blocks, String node, DiskSize size, Path scr
     }
     Program.Result written =
         Program.run(
-            List.of("qemu-io", "-t", "unsafe", "-f", "qcow2", file), commands.toString(), LIMIT);
+            List.of("qemu-io", "-t", "unsafe", "-f", "qcow2", file),
+            commands.toString(),
+            Program.NO_LIMIT);
     if (written.exitCode() != 0) {
       throw new IOException("qemu-io: " + written.errors());
     }

@@ -45,6 +45,7 @@ public class ConfigStore {
 
   private final Path nodes;
   private final NodeName node;
+  private final ReplicaCatalogs catalogs;
 
   /**
    * @param nodes normally {@code /etc/pve/nodes}
@@ -53,6 +54,12 @@ public class ConfigStore {
   public ConfigStore(Path nodes, NodeName node) {
     this.nodes = nodes;
     this.node = node;
+    this.catalogs = new ReplicaCatalogs(nodes, node);
+  }
+
+  /** The identities of replicated guests, which follow every change made here. */
+  public ReplicaCatalogs catalogs() {
+    return catalogs;
   }
 
   /** The guest's configuration when it is this node's, else empty. */
@@ -116,6 +123,7 @@ public class ConfigStore {
         Files.createDirectories(directory);
       }
       Files.write(file, config.bytes(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      catalogs.retire(vmid); // of a guest whose file was removed by hand
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }
@@ -127,7 +135,15 @@ public class ConfigStore {
     Path fresh = file.resolveSibling(file.getFileName() + ".tmp." + ProcessHandle.current().pid());
     try {
       Files.write(fresh, config.bytes());
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      catalogs.replacing(
+          vmid,
+          config.text(),
+          () ->
+              Files.move(
+                  fresh,
+                  file,
+                  StandardCopyOption.ATOMIC_MOVE,
+                  StandardCopyOption.REPLACE_EXISTING));
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     } finally {
@@ -166,7 +182,8 @@ public class ConfigStore {
       if (directory != null && !Files.isDirectory(directory)) {
         Files.createDirectories(directory); // the first guest of a new node
       }
-      Files.move(file(node, vmid), there, StandardCopyOption.ATOMIC_MOVE);
+      catalogs.exclusively(
+          () -> Files.move(file(node, vmid), there, StandardCopyOption.ATOMIC_MOVE));
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }
@@ -174,7 +191,13 @@ public class ConfigStore {
 
   public void delete(VmId vmid) throws IOException {
     try {
-      Files.deleteIfExists(file(node, vmid));
+      catalogs.exclusively(
+          () -> {
+            if (Files.exists(file(node, vmid))) {
+              catalogs.retire(vmid);
+            }
+            Files.deleteIfExists(file(node, vmid));
+          });
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }

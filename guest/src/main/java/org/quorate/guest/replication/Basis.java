@@ -11,7 +11,9 @@ public enum Basis {
   /** The replica: what changed since its moment is sent. */
   REPLICA,
   /** What an earlier round left half-way: what that lacks is sent. */
-  REST;
+  REST,
+  /** The replica as it is: the disk cannot have changed, and nothing is sent or opened. */
+  SAME;
 
   private static final String SINCE = "replica-";
 
@@ -57,7 +59,7 @@ public enum Basis {
   /** The bitmap that says what is to be sent; empty for all of the disk. */
   public Optional<String> bitmap(int job, Replica there) {
     return switch (this) {
-      case NOTHING -> Optional.empty();
+      case NOTHING, SAME -> Optional.empty();
       case REPLICA -> there.whole().map(point -> since(job, point));
       case REST -> there.arriving().map(point -> lacking(job, point));
     };

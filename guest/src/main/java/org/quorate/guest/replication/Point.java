@@ -1,5 +1,6 @@
 package org.quorate.guest.replication;
 
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -17,6 +18,14 @@ public record Point(String id, long seconds) {
     if (!ID.matcher(id).matches()) {
       throw new InvalidInput("'" + Quoted.of(id) + "' is not a recovery point's id");
     }
+  }
+
+  /**
+   * This point as one disk's bitmaps and bookmarks name it. The id includes the disk's identity, so
+   * a bitmap is never taken for that of another disk that had the same volume name.
+   */
+  public Point forDisk(String identity) {
+    return of(HexFormat.fromHexDigitsToLong(id) ^ HexFormat.fromHexDigitsToLong(identity), seconds);
   }
 
   /** From a random number. */

@@ -88,6 +88,14 @@ public record Replica(Optional<Point> whole, Optional<Point> arriving, Phase pha
     }
   }
 
+  /** With its points as {@link Point#forDisk} names them. */
+  public Replica forDisk(String identity) {
+    return new Replica(
+        whole.map(point -> point.forDisk(identity)),
+        arriving.map(point -> point.forDisk(identity)),
+        phase);
+  }
+
   /** Whether this moment will be the replica's, whatever happens. */
   public boolean has(Point point) {
     return whole.filter(point::equals).isPresent()

@@ -37,7 +37,8 @@ public record LocalDisks(
 
   private static final Pattern DRIVE =
       Pattern.compile("(ide|sata|scsi|virtio|efidisk|tpmstate)[0-9]{1,2}");
-  private static final Pattern SEED = Pattern.compile(".*[:/](vm-[0-9]+-)?cloudinit(\\..*)?");
+  private static final Pattern SEED =
+      Pattern.compile("[^/:]+:(.*/)?(vm-[0-9]+-)?cloudinit(\\..*)?");
   private static final Pattern BASE_PREFIX = Pattern.compile(":(?:[0-9]+/)?base-[^/]+/");
   private static final Pattern SIZE = Pattern.compile("([0-9]{1,15}(?:\\.[0-9]{1,9})?)([KMGT]?)");
   private static final Pattern CREATED = Pattern.compile("(?:^|,)ctime=([0-9]{1,12})(?:,|$)");

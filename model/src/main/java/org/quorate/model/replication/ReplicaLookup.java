@@ -33,8 +33,8 @@ public final class ReplicaLookup {
     this.files = files;
     for (Section section : sections(ReplicationJob.FILE)) {
       try {
-        // A schedule or rate that cannot be read stops the job, but its replica is still there.
-        jobs.add(ReplicationJob.of(section.without("schedule").without("rate")));
+        // An option that cannot be read stops the job, but its replica is still there.
+        jobs.add(ReplicationJob.of(section.without("schedule").without("rate").without("disable")));
       } catch (InvalidInput notAJob) {
         continue;
       }
@@ -100,12 +100,17 @@ public final class ReplicaLookup {
   private SortedMap<NodeName, ReplicaState> uncatalogued(
       NodeName owner, List<ReplicationJob> jobs, LocalDisks disks) throws IOException {
     SortedMap<NodeName, ReplicaState> replicas = new TreeMap<>();
-    for (var told : ReplicaTimes.parse(files.read(ReplicaTimes.path(owner)).orElse(""))) {
-      boolean maintained =
-          jobs.stream()
-              .anyMatch(job -> job.id().equals(told.job()) && job.target().equals(told.node()));
-      if (maintained && told.seconds() >= disks.createdSeconds()) {
-        replicas.put(told.node(), GuestReplicas.uncatalogued(told.node(), told.seconds(), disks));
+    for (ReplicationJob job : jobs) {
+      // The guest's former node, until the job has run on its present one.
+      for (NodeName source : List.of(job.source().orElse(owner), owner)) {
+        for (var told : ReplicaTimes.parse(files.read(ReplicaTimes.path(source)).orElse(""))) {
+          if (told.job().equals(job.id())
+              && told.node().equals(job.target())
+              && told.seconds() >= disks.createdSeconds()) {
+            replicas.put(
+                told.node(), GuestReplicas.uncatalogued(told.node(), told.seconds(), disks));
+          }
+        }
       }
     }
     return replicas;

@@ -130,6 +130,8 @@ public final class Holdings {
   }
 
   public void remove(VmId guest) throws IOException {
-    Files.deleteIfExists(file(guest));
+    if (Files.deleteIfExists(file(guest))) {
+      DurableFile.sync(directory); // a record that came back would call a live disk a replica
+    }
   }
 }

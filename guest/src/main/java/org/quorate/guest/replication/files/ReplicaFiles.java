@@ -5,20 +5,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.guest.copy.DurableWrites;
 import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
@@ -30,9 +28,6 @@ import org.quorate.storage.process.Program;
  * of its own, or a qcow2 file with only what is new on top of the replica.
  */
 final class ReplicaFiles implements ReplicaStore {
-  /** Writing a whole night's changes into a replica on a slow disk. */
-  private static final Duration LIMIT = Duration.ofHours(12);
-
   private static final String WHOLE = ".arriving";
   private static final String CHANGES = ".changes";
 
@@ -59,21 +54,28 @@ final class ReplicaFiles implements ReplicaStore {
 
   /** All of a disk, as it arrives. */
   private Path whole(VolumeId volume) throws IOException {
-    return beside(volume, WHOLE);
+    String name = volume.name().substring(volume.name().lastIndexOf('/') + 1);
+    return directory(storages, volume).resolve("." + name + WHOLE);
   }
 
   /** What is new of a disk, as qcow2 on top of its replica. */
   private Path changes(VolumeId volume) throws IOException {
-    return beside(volume, CHANGES);
+    Path path = storages.path(volume);
+    return path.resolveSibling("." + path.getFileName() + CHANGES);
   }
 
-  private Path beside(VolumeId volume, String ending) throws IOException {
-    Path path = storages.path(volume);
-    return path.resolveSibling("." + path.getFileName() + ending);
+  /** The guest's directory. On btrfs a disk can be a file in a subvolume below it. */
+  static Path directory(Storages storages, VolumeId volume) throws IOException {
+    Path parent = storages.path(volume).toAbsolutePath().resolveSibling("");
+    return isSubvolume(storages, volume) ? parent.resolveSibling("") : parent;
+  }
+
+  private static boolean isSubvolume(Storages storages, VolumeId volume) throws IOException {
+    return !volume.name().endsWith("/" + storages.path(volume).getFileName());
   }
 
   @Override
-  public Map<String, Object> make(CopiedDisk disk) throws IOException {
+  public Destination make(CopiedDisk disk) throws IOException {
     Path whole = whole(disk.volume());
     Path changes = changes(disk.volume());
     if (disk.basis() != Basis.REST) {
@@ -84,19 +86,22 @@ final class ReplicaFiles implements ReplicaStore {
       throw new InvalidInput("'" + disk.volume() + "' does not arrive any more: begin again");
     }
     boolean onTop = Files.exists(changes);
-    return Map.of(
-        "driver",
-        onTop ? DiskFormat.QCOW2.word() : disk.format().word(),
-        "discard",
-        "unmap",
-        "file",
+    return new Destination(
+        onTop ? changes : whole,
         Map.of(
             "driver",
-            "file",
-            "filename",
-            (onTop ? changes : whole).toString(),
+            onTop ? DiskFormat.QCOW2.word() : disk.format().word(),
             "discard",
-            "unmap"));
+            "unmap",
+            "file",
+            Map.of(
+                "driver",
+                "file",
+                "filename",
+                (onTop ? changes : whole).toString(),
+                "discard",
+                "unmap")),
+        false);
   }
 
   private void create(CopiedDisk disk, Path fresh) throws IOException {
@@ -115,50 +120,51 @@ final class ReplicaFiles implements ReplicaStore {
     run(argv, "");
   }
 
-  /** Neither file is there when this was done before and broken off later. */
   @Override
-  public Optional<VolumeId> apply(CopiedDisk disk, boolean ours, LocalDateTime now)
-      throws IOException {
-    Optional<VolumeId> aside = Optional.empty();
-    if (Files.exists(changes(disk.volume()))) {
-      merge(disk.volume());
-    } else if (Files.exists(whole(disk.volume()))) {
-      if (Files.exists(storages.path(disk.volume())) && !ours) {
-        aside = Optional.of(keepAside(disk.volume(), now));
-      }
-      replace(disk);
-    }
-    return aside;
+  public boolean replaces(CopiedDisk disk) throws IOException {
+    return Files.exists(whole(disk.volume()));
   }
 
-  private void merge(VolumeId volume) throws IOException {
+  /** Neither file is there when this was done before and interrupted later. */
+  @Override
+  public void apply(VmId guest, CopiedDisk disk) throws IOException, InterruptedException {
+    if (Files.exists(changes(disk.volume()))) {
+      merge(guest, disk.volume());
+    } else if (replaces(disk)) {
+      replace(guest, disk);
+    }
+  }
+
+  /** Changes to a replica that is gone are dropped; the next check reports the loss. */
+  private void merge(VmId guest, VolumeId volume) throws IOException, InterruptedException {
     Path changes = changes(volume);
-    run(List.of("qemu-img", "commit", "-q", "-d", "-f", "qcow2", changes.toString()), "");
-    DurableFile.sync(storages.path(volume));
+    Path replica = storages.path(volume);
+    if (Files.exists(replica)) {
+      storages.requireExclusive("overwrite", volume, guest);
+      try (DurableWrites writes = DurableWrites.toExisting(replica.toString())) {
+        writes.run("commit", List.of("-q", "-d", "-f", "qcow2", changes.toString()), done -> {});
+      }
+    }
     Files.delete(changes);
   }
 
-  private void replace(CopiedDisk disk) throws IOException {
-    Path whole = whole(disk.volume());
-    Path path = storages.path(disk.volume());
+  private void replace(VmId guest, CopiedDisk disk) throws IOException {
+    VolumeId volume = disk.volume();
+    Path whole = whole(volume);
     if (disk.format() == DiskFormat.RAW) {
       dig(whole);
     }
-    Files.move(whole, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    DurableFile.sync(
-        Objects.requireNonNull(path.toAbsolutePath().getParent(), "a disk lies in a directory"));
-  }
-
-  /** What this node's guest once wrote there may be all that is left of it. */
-  private VolumeId keepAside(VolumeId volume, LocalDateTime now) throws IOException {
-    VolumeId kept =
-        new VolumeId(
-            volume.storage(),
-            volume
-                .name()
-                .replaceFirst("/vm-([0-9]+)-", "/vm-$1-conflict-" + WHEN.format(now) + "-"));
-    Files.move(storages.path(volume), storages.path(kept));
-    return kept;
+    if (isSubvolume(storages, volume)) {
+      storages.freeReplaced(volume, guest); // a file cannot be renamed into another subvolume
+    } else {
+      storages.requireExclusive("overwrite", volume, guest);
+    }
+    Files.move(
+        whole,
+        storages.path(volume),
+        StandardCopyOption.ATOMIC_MOVE,
+        StandardCopyOption.REPLACE_EXISTING);
+    DurableFile.sync(directory(storages, volume));
   }
 
   /** A copy writes zeros where the disk was empty: raw files give that room back. */
@@ -190,13 +196,11 @@ final class ReplicaFiles implements ReplicaStore {
   }
 
   @Override
-  public void settle(CopiedDisk disk) throws IOException {
+  public void requireRoom(CopiedDisk disk) throws IOException {
     Path changes = changes(disk.volume());
     if (!Files.exists(changes)) {
-      DurableFile.sync(whole(disk.volume()));
       return;
     }
-    DurableFile.sync(changes);
     long free = Files.getFileStore(changes).getUsableSpace();
     if (Files.size(changes) > free) {
       throw new IOException(
@@ -221,7 +225,7 @@ final class ReplicaFiles implements ReplicaStore {
 
   private static String run(List<String> argv, String input) throws IOException {
     try {
-      Program.Result result = Program.run(argv, input, LIMIT);
+      Program.Result result = Program.run(argv, input, Program.NO_LIMIT);
       if (result.exitCode() != 0) {
         throw new IOException(argv.getFirst() + ": " + result.errors());
       }

@@ -1,14 +1,13 @@
 package org.quorate.guest.replication.files;
 
 import java.io.IOException;
-import java.time.LocalDateTime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageDefinition;
@@ -38,16 +37,6 @@ final class ReplicaVolumes implements ReplicaStore {
     return TYPES.contains(storage.type()) && !storage.shared();
   }
 
-  private static VolumeId named(VolumeId volume, String word) {
-    String name = volume.name().replaceFirst("^vm-([0-9]+)-", "vm-$1-" + word + "-");
-    return new VolumeId(volume.storage(), name);
-  }
-
-  /** All of a disk, as it arrives. */
-  private static VolumeId arriving(VolumeId volume) {
-    return named(volume, "arriving-replica");
-  }
-
   private VolumeSnapshots snapshots(VolumeId volume) throws IOException {
     return storages
         .snapshots(volume)
@@ -59,9 +48,9 @@ final class ReplicaVolumes implements ReplicaStore {
   }
 
   @Override
-  public Map<String, Object> make(CopiedDisk disk) throws IOException, InterruptedException {
+  public Destination make(CopiedDisk disk) throws IOException, InterruptedException {
     VolumeId volume = disk.volume();
-    VolumeId arriving = arriving(volume);
+    VolumeId arriving = ReplicaNames.arriving(volume);
     DiskSize size = new DiskSize(disk.bytes());
     if (disk.basis() == Basis.REPLICA) {
       snapshots(volume).take(WHOLE);
@@ -82,59 +71,56 @@ final class ReplicaVolumes implements ReplicaStore {
     }
     storages.activate(open);
     // A device can be larger than the disk, which the source's QEMU would not take.
-    return Map.of(
-        "driver",
-        DiskFormat.RAW.word(),
-        "size",
-        disk.bytes(),
-        "discard",
-        "unmap",
-        "detect-zeroes", // a copy writes zeros where the disk was empty
-        "unmap",
-        "file",
+    return new Destination(
+        storages.path(open),
         Map.of(
             "driver",
-            "host_device",
-            "filename",
-            storages.path(open).toString(),
+            DiskFormat.RAW.word(),
+            "size",
+            disk.bytes(),
             "discard",
-            "unmap"));
+            "unmap",
+            "detect-zeroes", // a copy writes zeros where the disk was empty
+            "unmap",
+            "file",
+            Map.of(
+                "driver",
+                "host_device",
+                "filename",
+                storages.path(open).toString(),
+                "discard",
+                "unmap")),
+        disk.basis() == Basis.NOTHING && storages.allocatesZeroed(volume.storage()));
   }
 
   @Override
-  public Optional<VolumeId> apply(CopiedDisk disk, boolean ours, LocalDateTime now)
-      throws IOException, InterruptedException {
+  public boolean replaces(CopiedDisk disk) throws IOException {
+    return storages.find(ReplicaNames.arriving(disk.volume())).isPresent();
+  }
+
+  @Override
+  public void apply(VmId guest, CopiedDisk disk) throws IOException, InterruptedException {
     VolumeId volume = disk.volume();
-    VolumeId arriving = arriving(volume);
-    Optional<VolumeId> aside = Optional.empty();
-    if (storages.find(arriving).isPresent()) {
-      if (ours) {
-        storages.free(volume);
-      } else if (storages.find(volume).isPresent()) {
-        VolumeId kept = named(volume, "conflict-" + WHEN.format(now));
-        aside = Optional.of(storages.renamed(volume, kept).id());
-      }
-      var placed = storages.renamed(arriving, volume);
+    if (replaces(disk)) {
+      storages.freeReplaced(volume, guest);
+      var placed = storages.renamed(ReplicaNames.arriving(volume), volume);
     } else if (isOnTop(volume)) {
       snapshots(volume).delete(WHOLE);
     }
-    return aside;
   }
 
   @Override
   public void drop(CopiedDisk disk) throws IOException, InterruptedException {
-    storages.free(arriving(disk.volume()));
+    storages.free(ReplicaNames.arriving(disk.volume()));
     if (isOnTop(disk.volume())) {
       snapshots(disk.volume()).rollback(WHOLE);
       snapshots(disk.volume()).delete(WHOLE);
     }
   }
 
+  /** The changes are in the replica already. */
   @Override
-  public void settle(CopiedDisk disk) throws IOException, InterruptedException {
-    VolumeId volume = disk.volume();
-    DurableFile.sync(storages.path(isOnTop(volume) ? volume : arriving(volume)));
-  }
+  public void requireRoom(CopiedDisk disk) {}
 
   /** Of thin LVM only the guest's QEMU marks them. */
   @Override

@@ -3,20 +3,22 @@ package org.quorate.guest.replication.files;
 import java.io.IOException;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The replicas that this node keeps, each disk where its storage is. */
 public final class Replicas {
+  private static final Logger log = LoggerFactory.getLogger(Replicas.class);
+
   private final Storages storages;
   private final NodeName node;
   private final ReplicaStore files;
@@ -40,7 +42,7 @@ public final class Replicas {
   }
 
   /** As {@link ReplicaStore#make}. */
-  public Map<String, Object> make(CopiedDisk disk) throws IOException, InterruptedException {
+  public ReplicaStore.Destination make(CopiedDisk disk) throws IOException, InterruptedException {
     StorageDefinition storage = storages.definition(disk.volume().storage());
     if (!isAble(storage)) {
       throw new InvalidInput(
@@ -51,30 +53,71 @@ public final class Replicas {
   }
 
   /**
-   * As {@link ReplicaStore#apply}, for all disks of a moment.
+   * As {@link ReplicaStore#apply}, for all disks of a recovery point.
    *
-   * @param known what is a replica there already
+   * @param known the replica so far; any other volume in the way is kept as a conflict copy
    */
-  public List<VolumeId> apply(List<CopiedDisk> arrived, List<CopiedDisk> known, LocalDateTime now)
+  public void apply(VmId guest, List<CopiedDisk> arrived, List<CopiedDisk> known)
       throws IOException, InterruptedException {
-    Set<VolumeId> ours = new HashSet<>();
-    known.forEach(disk -> ours.add(disk.volume()));
-    List<VolumeId> aside = new ArrayList<>();
-    for (CopiedDisk disk : arrived) {
-      of(disk).apply(disk, ours.contains(disk.volume()), now).ifPresent(aside::add);
+    for (CopiedDisk disk : sent(arrived)) {
+      if (of(disk).replaces(disk) && !contains(known, disk.volume())) {
+        keepAsConflict(disk.volume(), "it is in the way of a replica of VM " + guest);
+      }
+      of(disk).apply(guest, disk);
     }
     for (CopiedDisk disk : known) {
-      if (arrived.stream().noneMatch(other -> other.volume().equals(disk.volume()))) {
-        storages.free(disk.volume()); // the guest has it no more
+      if (!contains(arrived, disk.volume())) {
+        try {
+          storages.freeReplaced(disk.volume(), guest);
+        } catch (InvalidInput needed) {
+          log.warn("VM {}: a former replica is kept: {}", guest, needed.getMessage());
+        }
       }
     }
-    return aside;
+  }
+
+  /** Those of a recovery point that is being applied which have their own names already. */
+  public List<CopiedDisk> placed(List<CopiedDisk> arrived) throws IOException {
+    List<CopiedDisk> placed = new ArrayList<>();
+    for (CopiedDisk disk : arrived) {
+      if (!of(disk).replaces(disk)) {
+        placed.add(disk);
+      }
+    }
+    return placed;
+  }
+
+  private static boolean contains(List<CopiedDisk> disks, VolumeId volume) {
+    return disks.stream().anyMatch(disk -> disk.volume().equals(volume));
+  }
+
+  /** Those of a recovery point's disks for which data arrives. */
+  public static List<CopiedDisk> sent(List<CopiedDisk> disks) {
+    return disks.stream().filter(disk -> disk.basis() != Basis.SAME).toList();
+  }
+
+  /**
+   * Renames a volume to a conflict copy, which stays until an administrator frees it. An absent
+   * volume is fine.
+   *
+   * @param why for the log
+   */
+  public void keepAsConflict(VolumeId volume, String why) throws IOException {
+    if (storages.find(volume).isEmpty()) {
+      return;
+    }
+    LocalDateTime time = LocalDateTime.now();
+    while (storages.find(ReplicaNames.conflict(volume, time)).isPresent()) {
+      time = time.plusSeconds(1);
+    }
+    VolumeId kept = storages.renamed(volume, ReplicaNames.conflict(volume, time)).id();
+    log.warn("'{}' is kept as '{}' because {}; remove it with 'pvesm free'", volume, kept, why);
   }
 
   /** Removes what was arriving, but for these disks. */
   public void drop(List<CopiedDisk> arriving, List<CopiedDisk> but)
       throws IOException, InterruptedException {
-    for (CopiedDisk disk : arriving) {
+    for (CopiedDisk disk : sent(arriving)) {
       boolean kept =
           but.stream()
               .anyMatch(one -> one.volume().equals(disk.volume()) && one.basis() == Basis.REST);
@@ -84,10 +127,10 @@ public final class Replicas {
     }
   }
 
-  /** As {@link ReplicaStore#settle}. */
-  public void settle(List<CopiedDisk> arrived) throws IOException, InterruptedException {
-    for (CopiedDisk disk : arrived) {
-      of(disk).settle(disk);
+  /** As {@link ReplicaStore#requireRoom}. */
+  public void requireRoom(List<CopiedDisk> arrived) throws IOException, InterruptedException {
+    for (CopiedDisk disk : sent(arrived)) {
+      of(disk).requireRoom(disk);
     }
   }
 

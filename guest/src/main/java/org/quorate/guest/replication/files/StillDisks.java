@@ -63,6 +63,19 @@ public final class StillDisks {
     return lines(guest).contains(line(point, volume, disk));
   }
 
+  /** Whether the disk was noted at that point and has been written to since. */
+  public boolean isModified(VmId guest, Point point, VolumeId volume, Path disk)
+      throws IOException {
+    String prefix = point.id() + " " + volume + " ";
+    return lines(guest).stream().anyMatch(line -> line.startsWith(prefix))
+        && !isSame(guest, point, volume, disk);
+  }
+
+  /** Forgets all of a guest's disks. */
+  public void forget(VmId guest) throws IOException {
+    Files.deleteIfExists(file(guest));
+  }
+
   private List<String> lines(VmId guest) throws IOException {
     try {
       return Files.readAllLines(file(guest));

@@ -1,0 +1,196 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.CleanupNotes;
+import org.quorate.guest.files.ConfigStore;
+import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.replication.Basis;
+import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.replication.files.StillDisks;
+import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.model.replication.RecoveryPoint;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what becomes of a replica, or of a guest's former disks, when the guest changes nodes.
+ * {@link KeptReplicas} calls it with the guest's turn taken.
+ */
+record ReplicaTakeover(
+    NodeName node, ConfigStore store, Storages storages, Replicas files, StillDisks still) {
+  private static final Logger log = LoggerFactory.getLogger(ReplicaTakeover.class);
+
+  /**
+   * Turns a replica into the disks of its guest, which is this node's now. Copies of other disks or
+   * of another guest are moved out of the way, so that the guest never starts from them. It can be
+   * repeated until the caller has removed the replica's record.
+   */
+  void takeOver(VmId guest, VmConfig config, Holding kept, Point whole)
+      throws IOException, InterruptedException {
+    ReplicaCatalogs catalogs = store.catalogs();
+    LocalDisks disks = catalogs.lookup().disks(config.text());
+    ReplicaCatalog catalog = catalogs.change(guest, UnaryOperator.identity()).orElseThrow();
+    Optional<RecoveryPoint> listed =
+        catalog.point(node, catalog.listedId(node, whole.id(), whole.seconds()));
+    // A node of an earlier release lists no points; the guest's age tells whose replica it made.
+    boolean migrated = MigrationSource.hasLocked(config);
+    boolean sameGuest = listed.isPresent() || migrated || whole.seconds() >= disks.createdSeconds();
+    // After a cancelled migration the guest never left, and has written since the point.
+    boolean arrived = !catalog.owner().equals(Optional.of(node));
+    for (CopiedDisk disk : kept.disks()) {
+      String volume = disk.volume().toString();
+      if (sameGuest && disks.disk(volume).isEmpty()) {
+        freeRemoved(guest, disk.volume());
+      } else if (!sameGuest || listed.filter(point -> !catalog.holds(point, volume)).isPresent()) {
+        files.keepAsConflict(disk.volume(), "it is not a copy of VM " + guest + "'s current disk");
+      } else if (listed.isPresent() && arrived) {
+        String identity = Objects.requireNonNull(catalog.disks().get(volume), volume);
+        trackChanges(guest, kept.job(), whole, identity, disk);
+      }
+    }
+    if (!sameGuest) {
+      return;
+    }
+    log.info("VM {} continues here from its recovery point {}", guest, whole.seconds());
+    if (!migrated) {
+      noteAbandoned(guest, config, catalog, disks);
+      dropWhatStayedBehind(guest, config, disks);
+      try {
+        CloudInit.allocateMissing(storages, guest, config);
+      } catch (IOException | InvalidInput later) { // the start tries again, and reports it
+        log.warn("VM {} has no cloud-init drive here: {}", guest, later.getMessage());
+      }
+    }
+    long sequence = listed.map(RecoveryPoint::sequence).orElse(0L);
+    var unused =
+        catalogs.change(
+            guest, now -> now.resumedFrom(node, sequence, whole.seconds()).ownedBy(node));
+  }
+
+  /** The copy of a disk that the guest removed after the last sync. */
+  private void freeRemoved(VmId guest, VolumeId volume) throws IOException {
+    try {
+      storages.free(volume);
+    } catch (InvalidInput needed) {
+      log.warn("VM {}: a former replica is kept: {}", guest, needed.getMessage());
+    }
+  }
+
+  /** From now on, so that a sync back to the former node can be incremental. */
+  private void trackChanges(VmId guest, int job, Point whole, String identity, CopiedDisk disk) {
+    if (disk.volume().isBase()) {
+      return;
+    }
+    try {
+      files.mark(disk, Basis.since(job, whole.forDisk(identity)));
+      Path path = storages.path(disk.volume());
+      if (disk.format() == DiskFormat.RAW && StillDisks.isAble(path)) {
+        still.note(guest, whole, disk.volume(), path);
+      }
+    } catch (IOException | InvalidInput no) {
+      log.info("'{}' will be sent in full: {}", disk.volume(), no.getMessage());
+    }
+  }
+
+  /** After a failover the former node still has the guest's disks under their names. */
+  private void noteAbandoned(VmId guest, VmConfig config, ReplicaCatalog catalog, LocalDisks disks)
+      throws IOException {
+    Optional<NodeName> former =
+        catalog.owner().filter(owner -> !owner.equals(node) && catalog.replica(owner).isEmpty());
+    if (former.isPresent()) {
+      List<String> volumes = new ArrayList<>();
+      disks.disks().stream()
+          .filter(disk -> disk.use() != LocalDisks.Use.HOST_DEVICE)
+          .forEach(disk -> volumes.add(disk.volume()));
+      GuestDisks.references(config).stream()
+          .filter(ReplicaTakeover::isSeed)
+          .forEach(seed -> volumes.add(seed.toString()));
+      store
+          .catalogs()
+          .notes()
+          .markAbandoned(former.get(), guest, new CleanupNotes.Abandoned(catalog.guest(), volumes));
+    }
+  }
+
+  /** Marks snapshots as lost, and removes the entries of unused disks that are not here. */
+  private void dropWhatStayedBehind(VmId guest, VmConfig config, LocalDisks disks)
+      throws IOException {
+    VmConfig changed = LostSnapshots.mark(config, disks.snapshots());
+    for (LocalDisks.Disk disk : disks.disks()) {
+      if (disk.use() == LocalDisks.Use.UNUSED && !exists(disk.volume())) {
+        log.warn("VM {}: {} '{}' stayed on the failed node", guest, disk.key(), disk.volume());
+        changed = changed.without(disk.key());
+      }
+    }
+    if (!changed.text().equals(config.text())) {
+      store.write(guest, changed);
+    }
+  }
+
+  private static boolean isSeed(VolumeId volume) {
+    return volume.name().matches("(.*/)?vm-[0-9]+-cloudinit(\\..*)?");
+  }
+
+  private boolean exists(String volume) throws IOException {
+    try {
+      return storages.find(VolumeId.parse(volume)).isPresent();
+    } catch (InvalidInput unavailableHere) {
+      return false;
+    }
+  }
+
+  /**
+   * Renames the disks that a guest left here when this node failed. They may hold its last writes,
+   * and under their own names they would pass for the disks of any guest with its id.
+   *
+   * @param kept this node's replica of the guest, which is left alone
+   */
+  void setAsideAbandoned(VmId guest, CleanupNotes.Abandoned abandoned, Holding kept)
+      throws IOException {
+    ReplicaCatalogs catalogs = store.catalogs();
+    boolean movedBack =
+        store.read(guest).isPresent()
+            && catalogs
+                .read(guest)
+                .filter(now -> now.guest().equals(abandoned.guest()))
+                .isPresent();
+    if (movedBack) {
+      // An administrator chose these disks; the replicas are of the other node's by now.
+      var unused = catalogs.change(guest, now -> now.resumedFrom(node, 0, 0).ownedBy(node));
+      return;
+    }
+    for (String name : abandoned.volumes()) {
+      try {
+        VolumeId volume = VolumeId.parse(name);
+        boolean replica = kept.disks().stream().anyMatch(disk -> disk.volume().equals(volume));
+        if (replica || storages.definition(volume.storage()).shared()) {
+          continue;
+        }
+        if (isSeed(volume)) {
+          storages.freeReplaced(volume, guest); // each start generates it
+        } else {
+          files.keepAsConflict(volume, "VM " + guest + " failed over to another node");
+        }
+      } catch (InvalidInput stays) {
+        log.warn("VM {}: '{}' keeps its name: {}", guest, name, stays.getMessage());
+      }
+    }
+  }
+}

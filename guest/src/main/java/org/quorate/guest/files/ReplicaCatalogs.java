@@ -1,0 +1,219 @@
+package org.quorate.guest.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.model.replication.RecoveryPoint;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.model.replication.ReplicaCatalogText;
+import org.quorate.model.replication.ReplicaLookup;
+import org.quorate.model.replication.ReplicaTimes;
+import org.quorate.model.replication.ReplicationJob;
+
+/**
+ * The {@link ReplicaCatalog} files in /etc/pve. {@link ConfigStore} passes every change of a
+ * configuration through here first, so no operation can give a name to another disk or guest
+ * without changing its identity.
+ */
+public final class ReplicaCatalogs {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final Path etcPve;
+  private final NodeName node;
+  private final CleanupNotes notes;
+
+  /** Keeps a change from overlapping another, or the handover of its guest. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** A change of a guest's configuration file. */
+  interface ConfigWrite {
+    void run() throws IOException;
+  }
+
+  ReplicaCatalogs(Path nodes, NodeName node) {
+    this.etcPve = nodes.toAbsolutePath().resolveSibling("");
+    this.node = node;
+    this.notes = new CleanupNotes(nodes);
+  }
+
+  /** A new identity. */
+  public static String random() {
+    return HexFormat.of().toHexDigits(RANDOM.nextLong());
+  }
+
+  public CleanupNotes notes() {
+    return notes;
+  }
+
+  public ReplicaLookup lookup() throws IOException {
+    return new ReplicaLookup(this::text);
+  }
+
+  /** Empty for a guest that was never replicated by this release. */
+  public Optional<ReplicaCatalog> read(VmId vmid) throws IOException {
+    return text(ReplicaCatalog.path(vmid)).map(ReplicaCatalogText::parse);
+  }
+
+  /**
+   * Changes the catalog of one of this node's guests, creating it if needed.
+   *
+   * @return the catalog afterwards; empty, and nothing is changed, if the guest is not this node's
+   */
+  public Optional<ReplicaCatalog> change(VmId vmid, UnaryOperator<ReplicaCatalog> change)
+      throws IOException {
+    lock.lock();
+    try {
+      Optional<String> config = config(vmid);
+      if (config.isEmpty()) {
+        return Optional.empty();
+      }
+      ReplicaLookup lookup = lookup();
+      LocalDisks disks = lookup.disks(config.get());
+      Optional<ReplicaCatalog> stored = read(vmid);
+      ReplicaCatalog before = stored.isPresent() ? stored.get() : first(vmid, lookup, disks);
+      ReplicaCatalog after = change.apply(before.following(disks));
+      if (!stored.equals(Optional.of(after))) {
+        replace(etcPve.resolve(ReplicaCatalog.path(vmid)), ReplicaCatalogText.text(after));
+      }
+      return Optional.of(after);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A new catalog with the replicas that nodes of an earlier release published. */
+  private ReplicaCatalog first(VmId vmid, ReplicaLookup lookup, LocalDisks disks)
+      throws IOException {
+    Map<String, Long> bytes = new TreeMap<>();
+    disks.required().stream()
+        .filter(disk -> disk.use() == LocalDisks.Use.DRIVE)
+        .forEach(disk -> bytes.put(disk.volume(), disk.bytes()));
+    ReplicaCatalog catalog = ReplicaCatalog.empty(random(), disks).ownedBy(node);
+    for (ReplicationJob job : lookup.jobs(vmid)) {
+      NodeName source = job.source().orElse(node);
+      for (ReplicaTimes.Replica told : published(source)) {
+        if (told.job().equals(job.id())
+            && told.node().equals(job.target())
+            && told.seconds() >= disks.createdSeconds()) {
+          catalog =
+              catalog
+                  .ownedBy(source)
+                  .identifying(bytes.keySet(), ReplicaCatalogs::random)
+                  .adopting(job.target(), job.number(), told.seconds(), bytes);
+        }
+      }
+    }
+    return catalog;
+  }
+
+  private List<ReplicaTimes.Replica> published(NodeName source) throws IOException {
+    return ReplicaTimes.parse(text(ReplicaTimes.path(source)).orElse(""));
+  }
+
+  private boolean isReplicated(VmId vmid) throws IOException {
+    return Files.exists(etcPve.resolve(ReplicaCatalog.path(vmid)))
+        || published(node).stream().anyMatch(told -> told.guest().equals(vmid));
+  }
+
+  /** Ends the identities that a new configuration ends, then writes it. */
+  void replacing(VmId vmid, String config, ConfigWrite write) throws IOException {
+    if (!isReplicated(vmid)) {
+      write.run();
+      return;
+    }
+    LocalDisks next = lookup().disks(config);
+    exclusively(
+        () -> {
+          var unused = change(vmid, catalog -> catalog.following(next));
+          write.run();
+        });
+  }
+
+  /** Runs a change of a configuration file that no change of its catalog may overlap. */
+  void exclusively(ConfigWrite write) throws IOException {
+    lock.lock();
+    try {
+      write.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Ends a guest's identity: its replicas become obsolete, and their nodes get a note of that. */
+  void retire(VmId vmid) throws IOException {
+    if (!isReplicated(vmid)) {
+      return;
+    }
+    exclusively(
+        () -> {
+          Optional<ReplicaCatalog> last = change(vmid, UnaryOperator.identity());
+          List<RecoveryPoint> points =
+              (last.isPresent() ? last : read(vmid)).map(ReplicaCatalog::points).orElse(List.of());
+          for (NodeName holder : points.stream().map(RecoveryPoint::node).distinct().toList()) {
+            notes.markObsolete(holder, vmid);
+          }
+          List<ReplicaTimes.Replica> told = published(node);
+          var others = told.stream().filter(one -> !one.guest().equals(vmid)).toList();
+          if (others.size() < told.size()) {
+            replace(etcPve.resolve(ReplicaTimes.path(node)), ReplicaTimes.text(others));
+          }
+          Files.deleteIfExists(etcPve.resolve(ReplicaCatalog.path(vmid)));
+        });
+  }
+
+  private Optional<String> config(VmId vmid) throws IOException {
+    return text("nodes/" + node + "/qemu-server/" + vmid + ".conf");
+  }
+
+  private Optional<String> text(String path) throws IOException {
+    return text(etcPve.resolve(path));
+  }
+
+  static Optional<String> text(Path file) throws IOException {
+    try {
+      return Optional.of(FileText.of(Files.readAllBytes(file)).text());
+    } catch (NoSuchFileException absent) {
+      return Optional.empty();
+    }
+  }
+
+  /** Replaces a file in /etc/pve in one step. */
+  static void replace(Path file, String text) throws IOException {
+    Path fresh = file.resolveSibling("." + file.getFileName() + "." + random());
+    Files.createDirectories(file.resolveSibling(""));
+    try {
+      Files.writeString(fresh, text);
+      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } finally {
+      Files.deleteIfExists(fresh);
+    }
+  }
+
+  /** The guest ids among the names in a directory that may be absent. */
+  static List<VmId> ids(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .map(file -> String.valueOf(file.getFileName()))
+          .filter(name -> name.matches("[1-9][0-9]{2,8}"))
+          .map(VmId::parse)
+          .toList();
+    } catch (NoSuchFileException absent) {
+      return List.of();
+    }
+  }
+}

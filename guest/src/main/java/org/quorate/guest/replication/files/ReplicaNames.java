@@ -1,0 +1,45 @@
+package org.quorate.guest.replication.files;
+
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.InvalidInput;
+import org.quorate.storage.VolumeId;
+
+/** Names for volumes that stand beside a disk. They never equal the disk's own name. */
+final class ReplicaNames {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
+  private static final Pattern OWNED = Pattern.compile("(.*/|)(vm|base)-([0-9]+)-([^/]+)");
+  private static final Pattern IN_DIRECTORY = Pattern.compile("([0-9]+)/([^/]+)");
+
+  private ReplicaNames() {}
+
+  /** Receives a full copy until it replaces the replica. */
+  static VolumeId arriving(VolumeId volume) {
+    return named(volume, "arriving-replica");
+  }
+
+  /** Keeps content that would otherwise be overwritten. */
+  static VolumeId conflict(VolumeId volume, LocalDateTime time) {
+    return named(volume, "conflict-" + TIME.format(time));
+  }
+
+  private static VolumeId named(VolumeId volume, String word) {
+    Matcher owned = OWNED.matcher(volume.name());
+    if (owned.matches()) {
+      String rest = (owned.group(2).equals("base") ? "base-" : "") + owned.group(4);
+      return new VolumeId(
+          volume.storage(), owned.group(1) + "vm-" + owned.group(3) + "-" + word + "-" + rest);
+    }
+    Matcher file = IN_DIRECTORY.matcher(volume.name());
+    if (file.matches()) {
+      String id = file.group(1);
+      return new VolumeId(volume.storage(), id + "/vm-" + id + "-" + word + "-" + file.group(2));
+    }
+    throw new InvalidInput(
+        "cannot replicate '" + volume + "': its name has no VM id. Set replicate=0 for it");
+  }
+}

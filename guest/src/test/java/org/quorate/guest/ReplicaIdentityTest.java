@@ -1,0 +1,272 @@
+package org.quorate.guest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.copy.FailingTargets;
+import org.quorate.guest.replication.Point;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.testing.Suite;
+
+/** A replica belongs to one guest and its present disks, whatever ids and names are reused. */
+@Tag(Suite.STORAGE)
+class ReplicaIdentityTest extends ReplicaScenario {
+  private static final String DISK = "vm-100-disk-0.qcow2";
+  private static final String SECOND = "vm-100-disk-1.qcow2";
+  private static final String NEW_DISK = "own:0.004,format=qcow2";
+
+  private void replicated() throws Exception {
+    set(source, "scsi0", NEW_DISK);
+    fill(file(NODE1, DISK), "-P 1 0 1M");
+    copy(source, NODE2);
+    assertThat(replicaOn(NODE2)).isEqualTo("OK");
+  }
+
+  private void createAgain() throws Exception {
+    source.create(VM, Map.of("memory", "16", "scsi0", NEW_DISK), Progress.SILENT);
+    fill(file(NODE1, DISK), "-P 2 1M 1M");
+  }
+
+  @Test
+  void destroyingAGuestRemovesItsReplicas() throws Exception {
+    replicated();
+
+    source.destroy(VM, false, false, progress);
+
+    assertThat(files(NODE2)).isEmpty();
+    assertThat(log).contains("removed the replica on node 'node2'");
+    createAgain();
+    assertThat(replicaOn(NODE2)).isEqualTo("none");
+  }
+
+  @Test
+  void aNewGuestNeverStartsFromTheReplicaOfOneDestroyedWhileTheTargetWasOffline() throws Exception {
+    replicated();
+    offline.add(NODE2);
+    source.destroy(VM, false, false, progress);
+    assertThat(log).anyMatch(line -> line.startsWith("WARN: the replica on node 'node2'"));
+    createAgain();
+    assertThat(replicaOn(NODE2)).isEqualTo("none");
+
+    giveToNode2();
+
+    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+        .hasMessageContaining("does not exist");
+    assertThat(files(NODE2)).isEmpty();
+  }
+
+  @Test
+  void aGuestWhoseFileWasRemovedByHandLeavesNoReplicaToItsSuccessor() throws Exception {
+    replicated();
+    Files.delete(dir.resolve("pve/nodes/node1/qemu-server/100.conf"));
+    Files.delete(file(NODE1, DISK));
+    createAgain();
+    assertThat(replicaOn(NODE2)).isEqualTo("none");
+
+    copy(source, NODE2);
+
+    holds(file(NODE2, DISK), "-P 0 0 1M", "-P 2 1M 1M");
+    assertThat(files(NODE2)).containsExactly(DISK);
+  }
+
+  @Test
+  void disksThatSwapTheirNamesAreSentInFull() throws Exception {
+    set(source, "scsi0", NEW_DISK);
+    set(source, "scsi1", NEW_DISK);
+    fill(file(NODE1, DISK), "-P 1 0 1M");
+    fill(file(NODE1, SECOND), "-P 2 1M 1M");
+    copy(source, NODE2);
+    VmId other = new VmId(101);
+    source.create(other, Map.of(), Progress.SILENT);
+    for (String key : List.of("scsi0", "scsi1")) {
+      source
+          .disks()
+          .give(
+              new Reassignment.Place(VM, key, Optional.empty()),
+              new Reassignment.Place(other, key, Optional.empty()),
+              progress);
+    }
+    for (String key : List.of("scsi1", "scsi0")) {
+      source
+          .disks()
+          .give(
+              new Reassignment.Place(other, key, Optional.empty()),
+              new Reassignment.Place(VM, key, Optional.empty()),
+              progress);
+    }
+    assertThat(replicaOn(NODE2)).contains("scsi0 was replaced", "scsi1 was replaced");
+
+    copy(source, NODE2);
+
+    holds(file(NODE2, DISK), "-P 0 0 1M", "-P 2 1M 1M");
+    holds(file(NODE2, SECOND), "-P 1 0 1M", "-P 0 1M 1M");
+  }
+
+  @Test
+  void aBitmapIsNotTrustedInAFileThatWasRenamedOnTheHost() throws Exception {
+    set(source, "scsi0", NEW_DISK);
+    set(source, "scsi1", NEW_DISK);
+    fill(file(NODE1, DISK), "-P 1 0 1M");
+    copy(source, NODE2);
+    Files.move(file(NODE1, DISK), file(NODE1, "swap"));
+    Files.move(file(NODE1, SECOND), file(NODE1, DISK));
+    Files.move(file(NODE1, "swap"), file(NODE1, SECOND));
+
+    copy(source, NODE2);
+
+    holds(file(NODE2, DISK), "-P 0 0 1M");
+    holds(file(NODE2, SECOND), "-P 1 0 1M");
+  }
+
+  @Test
+  void aReplicaCountsOnlyWithAllDisksAtTheirSizes() throws Exception {
+    replicated();
+    set(source, "scsi1", NEW_DISK);
+    source.disks().resize(VM, "scsi0", "+4M", Optional.empty(), false, progress);
+    assertThat(replicaOn(NODE2))
+        .isEqualTo("scsi0 was resized after the last sync, scsi1 is not in the replica");
+
+    copy(source, NODE2);
+    assertThat(replicaOn(NODE2)).isEqualTo("OK");
+
+    set(source, "scsi2", NEW_DISK + ",replicate=no");
+    assertThat(replicaOn(NODE2)).isEqualTo("scsi2 has replicate=0");
+  }
+
+  @Test
+  void aRollbackEndsTheReplicaUntilTheNextSync() throws Exception {
+    delete(source, "virtio0");
+    set(source, "scsi0", NEW_DISK);
+    source.snapshots().take(VM, "empty", "", progress);
+    fill(file(NODE1, DISK), "-P 1 0 1M");
+    copy(source, NODE2);
+
+    source.snapshots().rollback(VM, "empty", progress);
+
+    assertThat(replicaOn(NODE2)).startsWith("scsi0 was replaced");
+    copy(source, NODE2);
+    holds(file(NODE2, DISK), "-P 0 0 1M");
+  }
+
+  @Test
+  void aReplicaThatIsGoneOrModifiedIsSentAgain() throws Exception {
+    replicated();
+    Files.delete(file(NODE2, DISK));
+
+    copy(source, NODE2);
+
+    assertThat(log).anyMatch(line -> line.contains("'node2' no longer has an intact replica"));
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+    fill(file(NODE2, DISK), "-P 9 0 64k");
+    copy(source, NODE2);
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+    holds(conflictCopy(NODE2), "-P 9 0 64k");
+  }
+
+  @Test
+  void aReplicaKnownToBeGoneDoesNotCountWhileTheJobFails() throws Exception {
+    replicated();
+    Files.delete(file(NODE2, DISK));
+    Files.delete(file(NODE1, DISK));
+
+    assertThatThrownBy(() -> source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress))
+        .hasMessageContaining("does not exist");
+
+    assertThat(replicaOn(NODE2)).isEqualTo("scsi0 is not in the replica");
+  }
+
+  @Test
+  void aNewerReplicaIsKeptWhenTheGuestFailsOverToAnOlderOne() throws Exception {
+    replicated();
+    fill(file(NODE1, DISK), "-P 8 0 64k");
+    sync(source, 1, NODE3);
+    giveToNode2();
+
+    sync(destination, 1, NODE3);
+
+    holds(file(NODE3, DISK), "-P 1 0 1M");
+    holds(conflictCopy(NODE3), "-P 8 0 64k");
+  }
+
+  @Test
+  void anOlderReplicaIsSimplyReplacedAfterAFailover() throws Exception {
+    set(source, "scsi0", NEW_DISK);
+    sync(source, 1, NODE3);
+    fill(file(NODE1, DISK), "-P 8 0 64k");
+    copy(source, NODE2);
+    giveToNode2();
+
+    sync(destination, 1, NODE3);
+
+    holds(file(NODE3, DISK), "-P 8 0 64k");
+    assertThat(files(NODE3)).containsExactly(DISK);
+  }
+
+  private void sync(Guests from, int job, NodeName to) throws Exception {
+    assertThat(from.replication().copy(VM, job, to, 0, Optional.empty(), progress)).isPresent();
+    var applied = bases(guests(to));
+  }
+
+  @Test
+  void theDisksOnAFailedNodeNeverPassForThoseOfALaterGuest() throws Exception {
+    replicated();
+    giveToNode2();
+    destination.destroy(VM, false, false, progress);
+    destination.create(VM, Map.of("memory", "16", "scsi0", NEW_DISK), Progress.SILENT);
+
+    Files.move(
+        dir.resolve("pve/nodes/node2/qemu-server/100.conf"),
+        dir.resolve("pve/nodes/node1/qemu-server/100.conf"));
+
+    assertThatThrownBy(() -> source.start(VM, false, Progress.SILENT))
+        .hasMessageContaining("does not exist");
+    holds(conflictCopy(NODE1), "-P 1 0 1M");
+  }
+
+  @Test
+  void aTargetThatLosesWritesFailsTheSyncAndKeepsItsReplica() throws Exception {
+    FailingTargets failing = new FailingTargets(dir);
+    try {
+      failing.fileSystem(dir.resolve("own-node2"), 128, 12);
+      set(source, "scsi0", "own:0.03");
+      fill(file(NODE1, "vm-100-disk-0.raw"), "-P 1 0 1M");
+      copy(source, NODE2);
+      fill(file(NODE1, "vm-100-disk-0.raw"), "-P 2 0 24M");
+      Optional<Point> before = destination.replication().holding(VM).replica().whole();
+
+      assertThatThrownBy(
+              () -> source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress))
+          .isInstanceOf(IOException.class);
+
+      assertThat(destination.replication().holding(VM).replica().whole()).isEqualTo(before);
+      holds(file(NODE2, "vm-100-disk-0.raw"), "-P 1 0 1M");
+    } finally {
+      failing.release();
+    }
+  }
+
+  @Test
+  void aDirectoryThatBothNodesSeeIsNeverTakenForAReplica() throws Exception {
+    Files.createDirectories(dir.resolve("own-node1"));
+    Files.createSymbolicLink(dir.resolve("own-node2"), dir.resolve("own-node1"));
+    set(source, "scsi0", NEW_DISK);
+    fill(file(NODE1, DISK), "-P 1 0 1M");
+
+    assertThatThrownBy(() -> source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress))
+        .hasMessageContaining("pvesm set own --shared 1");
+    Files.delete(dir.resolve("pve/replication.cfg"));
+    assertThatThrownBy(() -> source.move(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("mark the storage shared");
+
+    assertThat(files(NODE1)).containsExactly(DISK);
+    holds(file(NODE1, DISK), "-P 1 0 1M");
+  }
+}
