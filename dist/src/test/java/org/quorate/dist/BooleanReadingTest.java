@@ -1,0 +1,89 @@
+package org.quorate.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Booleans are read by {@code Flag}: code that compares text with "1" misses "yes". */
+class BooleanReadingTest {
+  private static final String WORD = "\"(?:0|1|yes|no|true|false)\"";
+
+  private static final Pattern COMPARISON =
+      Pattern.compile(
+          String.join(
+              "|",
+              WORD + "\\s*(?:\\.|::)(?:equals|contentEquals)",
+              "\\.(?:equals|equalsIgnoreCase|contentEquals)\\(\\s*" + WORD + "\\s*\\)",
+              "case " + WORD,
+              "Set\\.of\\([^)]*\"(?:yes|no|true|false)\"",
+              "matches\\(\\s*\"(?:\\(\\?i\\))?\\(?(?:\\[01\\]\"|[01]\\|(?:on|off|yes|no|true|false))",
+              "Boolean(?:\\.|::)parseBoolean"));
+
+  /** Modules that are not installed. */
+  private static final Pattern TOOLS =
+      Pattern.compile("(.*/)?(laboratory|simulator|benchmarks|testing)/src/.*");
+
+  /** The start of a file's path below org/quorate, and text of the line, with the reason. */
+  private static final Map<String, String> NO_CONFIGURATION_BOOLEAN =
+      Map.ofEntries(
+          Map.entry("model/config/Flag.java", "case "), // the one place
+          Map.entry("ha/lrm/Jobs.java", "timeout"), // a number
+          Map.entry("guest/config/Memory.java", "shares"), // a number
+          Map.entry("api/backup/", "case \"0\" -> \"\""), // a choice of compression
+          Map.entry("ha/files/Json.java", "asString"), // Perl's truth in Proxmox VE's JSON
+          Map.entry("storage/block/Rbd", "\"protected\""), // output of rbd
+          Map.entry("storage/block/LvmActivation.java", "row["), // output of dmsetup
+          Map.entry("cli/pvecm/AddCommand.java", "answer"), // typed at a prompt
+          Map.entry("api/access/users/EntryReader.java", ""), // more spellings would grant more
+          Map.entry("guest/network/Switch.java", "filtering"), // sysfs
+          Map.entry("fencing/watchdog/DriverClass.java", "\"Y\""), // sysfs
+          Map.entry("fencing/agent/IpmiSession.java", "options.get"), // else the agent reads them
+          Map.entry("api/host/network/NetworkInterfaces.java", "\"yes\"")); // interfaces(5)
+
+  @Test
+  void mainCodeComparesNoTextWithABooleanLiteral() {
+    List<String> found = new ArrayList<>();
+    List<String> scanned = new ArrayList<>();
+    Documents.SOURCES
+        .files()
+        .forEach(
+            (path, text) -> {
+              String file = path.toString();
+              if (file.contains("/src/main/java/") && !TOOLS.matcher(file).matches()) {
+                scanned.add(file);
+                text.lines()
+                    .filter(line -> COMPARISON.matcher(line).find() && !isExempt(file, line))
+                    .forEach(line -> found.add(path.getFileName() + ": " + line.strip()));
+              }
+            });
+    assertThat(scanned).anyMatch(file -> file.endsWith("VmConfig.java"));
+    assertThat(found).as("use org.quorate.model.config.Flag").isEmpty();
+  }
+
+  private static boolean isExempt(String file, String line) {
+    return NO_CONFIGURATION_BOOLEAN.entrySet().stream()
+        .anyMatch(
+            one -> file.contains("org/quorate/" + one.getKey()) && line.contains(one.getValue()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "option.filter(\"1\"::equals)",
+        "\"0\".equals(value)",
+        "value.equalsIgnoreCase(\"yes\")",
+        "case \"1\" -> true;",
+        "word.matches(\"0|no\")",
+        "value.matches(\"(?i)1|on|yes|true\")",
+        "Set.of(\"1\", \"on\", \"yes\")"
+      })
+  void theScanRecognizes(String code) {
+    assertThat(COMPARISON.matcher(code).find()).isTrue();
+  }
+}
