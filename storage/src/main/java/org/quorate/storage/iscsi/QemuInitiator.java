@@ -30,7 +30,8 @@ final class QemuInitiator implements Initiator {
     SortedMap<Integer, Lun> luns = new TreeMap<>();
     boolean ours = false;
     List<String> argv = new ArrayList<>(List.of("iscsi-ls", "--show-luns"));
-    IscsiUrl.initiatorName().ifPresent(name -> argv.add("--initiator-name=" + name));
+    // iscsi-ls 1.19 ignores the form --initiator-name=NAME that its help shows.
+    IscsiUrl.initiatorName().ifPresent(name -> argv.addAll(List.of("-i", name)));
     argv.add("iscsi://" + target.portal() + "/");
     String listed = run(argv);
     for (String line : Initiator.lines(listed)) {
