@@ -11,7 +11,7 @@
   import { duration, moment } from '../ui/units';
   import { n, t } from '../ui/words';
   import AddReplication from './AddReplication.svelte';
-  import type { Job, State } from './jobs';
+  import { health, type Job, type State } from './jobs';
 
   const { resources }: { resources: Answer<Resource[]> } = $props();
 
@@ -20,7 +20,7 @@
   const told = liveEach<State[]>(() => online.map(node => `/nodes/${node}/replication`), 10);
   const states = $derived(new Map(told.answers.flatMap(answer => answer.data ?? []).map(state => [state.id, state])));
   const guests = $derived(guestsIn(resources.data));
-  const failing = $derived([...states.values()].filter(state => state.fail_count).length);
+  const failing = $derived([...states.values()].filter(state => health({ ...state, pid: 0 }) !== 'ok').length);
   const mayChange = may('VM.Replicate');
 
   const change = (job: Job, what: () => Promise<unknown>) =>
@@ -51,11 +51,12 @@
       {#each jobs.data as job (job.id)}
         {@const guest = guests.find(each => each.vmid === job.guest)}
         {@const state = states.get(job.id)}
+        {@const tone = health(state)}
         <tr class:dim={job.disable}>
-          <td><Icon shape={state?.pid ? 'busy' : state?.fail_count ? 'warn' : 'ok'} tone={state?.pid ? 'busy' : state?.fail_count ? 'bad' : 'ok'} word={state?.pid ? t('runs') : state?.fail_count ? t('failed') : t('kept up')} /> <a class="name" href="#/guest/{job.guest}">{guest?.name ?? job.guest}</a> <span class="dim num">{job.guest}</span></td>
+          <td><Icon shape={tone === 'bad' ? 'warn' : tone} {tone} word={{ busy: t('runs'), bad: t('failed'), warn: t('no failover'), ok: t('kept up') }[tone]} /> <a class="name" href="#/guest/{job.guest}">{guest?.name ?? job.guest}</a> <span class="dim num">{job.guest}</span></td>
           <td data-label={t('to')}>{job.target}</td>
           <td>{job.schedule ?? '*/15'}{#if job.comment}<br /><span class="dim">{job.comment}</span>{/if}</td>
-          <td class="num" class:wide={state?.error}>{state?.last_sync ? moment(state.last_sync) : t('none yet')}{#if state?.duration}<span class="dim">, {t('took {time}', { time: duration(state.duration) })}</span>{/if}{#if state?.error}<br /><span class="bad">{state.error}</span>{/if}</td>
+          <td class="num" class:wide={state?.error ?? state?.warning}>{state?.last_sync ? moment(state.last_sync) : t('none yet')}{#if state?.duration}<span class="dim">, {t('took {time}', { time: duration(state.duration) })}</span>{/if}{#if state?.error}<br /><span class="bad">{state.error}</span>{:else if state?.warning}<br /><span class="dim">{state.warning}</span>{/if}</td>
           <td class="num" data-label={t('next:')}>{job.disable ? t('switched off') : state?.next_sync ? moment(state.next_sync) : ''}</td>
           <td class="right act">{#if mayChange}<Menu label={t('Actions')} about={job.id} quiet choices={choices(job, guest?.node)} />{/if}</td>
         </tr>

@@ -22,8 +22,21 @@ export interface State {
   duration?: number;
   fail_count?: number;
   error?: string;
+  /** Why the guest cannot fail over to the replica although the job works. */
+  warning?: string;
   /** While it runs. */
   pid?: number;
+}
+
+/** Only a replica that the guest can fail over to is ok. */
+export function health(state: State | undefined): 'busy' | 'bad' | 'warn' | 'ok' {
+  if (state?.pid) {
+    return 'busy';
+  }
+  if (state?.fail_count || state?.error) {
+    return 'bad';
+  }
+  return state?.last_sync && !state.warning ? 'ok' : 'warn';
 }
 
 /** The first number that the guest's jobs leave free. */
