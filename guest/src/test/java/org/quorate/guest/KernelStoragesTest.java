@@ -1,8 +1,10 @@
 package org.quorate.guest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.copy.FailingTargets;
 import org.quorate.guest.replication.Basis;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -149,6 +152,24 @@ class KernelStoragesTest extends ReplicatedGuest {
     source.stop(VM, false, Progress.SILENT);
     source.destroy(VM, true, false, Progress.SILENT);
     assertThat(volumes("thin", NODE1)).isEmpty();
+  }
+
+  @Test
+  void aSyncToAFullThinPoolFailsAndKeepsTheReplica() throws Exception {
+    FailingTargets.run(
+        "lvcreate", "-L", "8M", "--errorwhenfull", "y", "--thinpool", "small", NODE2.value());
+    Path storages = dir.resolve("pve/node2.cfg");
+    Files.writeString(storages, Files.readString(storages).replace("pool data", "pool small"));
+    with("thin:0.02");
+    write(source, "-P 5 0 1M");
+    copy(source, NODE2);
+    write(source, "-P 6 0 16M");
+    source.stop(VM, false, Progress.SILENT);
+
+    assertThatThrownBy(() -> source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress))
+        .isInstanceOf(IOException.class);
+
+    reads(device("thin", NODE2, "vm-100-disk-0"), "-P 5 0 1M", "-P 0 1M 15M");
   }
 
   @ParameterizedTest

@@ -115,6 +115,11 @@ public record StorageDefinition(
     return content.contains(Content.IMAGES.word());
   }
 
+  /** Whether it allows VM disks or container volumes. */
+  public boolean holdsVolumes() {
+    return holdsImages() || content.contains("rootdir");
+  }
+
   /** A boolean option; the fallback when it is absent or no boolean. */
   public boolean flag(String key, boolean fallback) {
     return option(key).flatMap(Flag::parse).orElse(fallback);

@@ -215,7 +215,7 @@ public final class Storages {
     StorageDefinition definition = definition(volume.storage());
     Storage storage = storage(definition); // mounts it, so that paths can be compared
     Optional<String> why =
-        definition.holdsImages()
+        definition.holdsVolumes()
             ? usage()
                 .first(volume, exempt)
                 .map(user -> "it is in use as " + user + "; remove it from that VM first")
@@ -353,11 +353,11 @@ public final class Storages {
     return storage(from.storage()).renamed(from, to);
   }
 
-  /** Every disk in the storage, ordered by its id; none when its content lacks {@code images}. */
+  /** Every disk in the storage, ordered by its id; none when its content allows no volumes. */
   public List<Volume> list(StorageId storage) throws IOException {
     StorageDefinition definition = definition(storage);
     // The LUNs of a server with 'content none' are listed to choose the base of a volume group.
-    return definition.holdsImages() || definition.offersLuns()
+    return definition.holdsVolumes() || definition.offersLuns()
         ? storage(definition).list()
         : List.of();
   }
