@@ -116,6 +116,27 @@ class HaNodeTest {
   }
 
   @Test
+  void aFailoverSeesTheLatestSyncEvenIfItsChangeEventWasMissed() throws Exception {
+    write("nodes/node1/qemu-server/100.conf", "scsi0: local:100/vm-100-disk-0.raw\n");
+    write("replication.cfg", "local: 100-0\n\ttarget node2\n\nlocal: 100-1\n\ttarget node3\n");
+    write("nodes/node1/replicas", "100-0 node2 200\n100-1 node3 100\n");
+    cluster.start(2);
+    until("node2 is master", () -> files.managerStatus().masterNode() != null);
+    cluster.start(1);
+    cluster.start(3);
+    until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
+    until("the start is confirmed", () -> files.managerStatus().services().get(VM).running());
+    until(
+        "node3 is online",
+        () -> files.managerStatus().node(FakeCluster.name(3)) == NodeState.ONLINE);
+    write("nodes/node1/replicas", "100-0 node2 200\n100-1 node3 300\n");
+    cluster.cutPower(1);
+    until("vm:100 runs again", () -> cluster.running.containsKey(VM));
+    assertThat(cluster.running).containsEntry(VM, 3);
+    assertThat(cluster.violations).isEmpty();
+  }
+
+  @Test
   void aMemberThatFindsItselfRefusedAsksToBeTakenAgain() throws Exception {
     cluster.start(1);
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
