@@ -51,14 +51,13 @@ public final class Backups {
   /** Without quorum a configuration cannot be unlocked. */
   private static final Duration AGAIN = Duration.ofSeconds(20);
 
-  private static final Duration AGENT = Duration.ofSeconds(30);
+  /** The guest is paused while its EFI variables and TPM state, a few MiB, are copied. */
+  private static final Duration STATE_COPY_TIMEOUT = Duration.ofSeconds(30);
 
   private final Workplace at;
-  private final GuestAgents agents;
 
-  Backups(Workplace at, GuestAgents agents) {
+  Backups(Workplace at) {
     this.at = at;
-    this.agents = agents;
   }
 
   /**
@@ -244,32 +243,9 @@ public final class Backups {
     String format = disk.volume().format().word();
     List<String> argv = new ArrayList<>(List.of("qemu-img", "convert", "-U", "-f", format));
     argv.addAll(List.of("-O", format, disk.address(), to.path().toString()));
-    Program.Result result = Program.run(argv, AGENT);
+    Program.Result result = Program.run(argv, STATE_COPY_TIMEOUT);
     if (result.exitCode() != 0) {
       throw new IOException(disk.key() + " could not be copied: " + result.errors());
-    }
-  }
-
-  /** A guest that has an agent writes down what its programs have in memory. */
-  boolean freeze(VmId vmid, VmConfig config, Progress progress) throws InterruptedException {
-    if (!GuestFreeze.isEnabled(config)) {
-      return false;
-    }
-    try {
-      var count = agents.ask(vmid, "guest-fsfreeze-freeze", Map.of(), AGENT);
-      progress.line("the guest's agent froze " + count + " file systems");
-      return true;
-    } catch (IOException | Refused silent) {
-      progress.warn("the guest's agent does not freeze its file systems: " + silent.getMessage());
-      return true; // it may have done so and answered too late
-    }
-  }
-
-  void thaw(VmId vmid, Progress progress) throws InterruptedException {
-    try {
-      var count = agents.ask(vmid, "guest-fsfreeze-thaw", Map.of(), AGENT);
-    } catch (IOException | Refused silent) {
-      progress.warn("the guest's agent does not thaw its file systems: " + silent.getMessage());
     }
   }
 

@@ -89,7 +89,7 @@ public final class Guests {
     disks = new Disks(at);
     snapshots = new Snapshots(at, stop);
     clones = new Clones(at);
-    backups = new Backups(at, agents);
+    backups = new Backups(at);
     restores = new Restores(at);
     replication = new Replication(at, cluster);
     conditions = new MigrationConditions(at, cluster);

@@ -49,8 +49,9 @@ class RunningBackupTest {
   void aNode() throws Exception {
     node = new BackupNode(dir);
     targets = new FailingTargets(dir);
-    Files.createDirectories(dir.resolve("pve/nodes/node1"));
-    Files.createDirectories(dir.resolve("pve/nodes/node2"));
+    for (String name : List.of("node1", "node2", "node3")) {
+      Files.createDirectories(dir.resolve("pve/nodes/" + name));
+    }
     new NodeKeys(dir).install();
   }
 
