@@ -2,16 +2,20 @@ package org.quorate.api.replication;
 
 import java.io.IOException;
 import java.util.function.Predicate;
+import org.quorate.guest.Guests;
 import org.quorate.model.config.Section;
 
 /** Does on the caller's thread what the timer of {@link ReplicationJobs} does in the background. */
-public record ManualScheduler(ReplicationJobs jobs) {
-  /** Does the periodic work that starts no job. */
-  public void maintain() throws IOException {}
+public record ManualScheduler(ReplicationJobs jobs, Guests guests) {
+  /** Does the periodic maintenance. */
+  public void maintain() throws IOException, InterruptedException {
+    jobs.maintain();
+    guests.replication().cleanUp();
+  }
 
   /** Runs those of the due jobs whose id is selected. */
   public void runDue(Predicate<String> selected) throws IOException {
-    maintain();
+    jobs.maintain();
     for (Section job : jobs.due()) {
       if (selected.test(job.id())) {
         jobs.run(job);

@@ -163,6 +163,32 @@ record Checker(Model model, Observation seen, Statistics statistics) {
         job.target(),
         actual,
         states.getFirst().replicated());
+    if (!job.warning()) {
+      checkStartable(Invariant.REPLICA_CONTENT, "job " + job.id() + " is OK", job.vmid(), job.target());
+    }
+  }
+
+  /** The node has every local disk of the guest, in its size and from one earlier state. */
+  private void checkStartable(Invariant invariant, String claim, int vmid, String node) {
+    Model.Guest guest = model.guests.get(vmid);
+    Map<String, Content> there = new TreeMap<>();
+    seen.localDisks(seen.guests().get(vmid))
+        .forEach(
+            (key, volume) -> {
+              Optional<Content> content = seen.content(node, volume);
+              Content own = guest.disks.get(key).content();
+              statistics.require(
+                  invariant,
+                  content.isPresent() && content.get().size() == own.size(),
+                  "%s, but %s (%s) on %s is %s; the guest has %s",
+                  claim, key, volume, node, describe(content), own);
+              there.put(key, content.orElseThrow());
+            });
+    statistics.require(
+        invariant,
+        guest.had(there),
+        "%s, but %s has %s, which never was a state of this guest",
+        claim, node, there);
   }
 
   private boolean hasReplica(String node, Model.State state) {
@@ -173,31 +199,8 @@ record Checker(Model model, Observation seen, Statistics statistics) {
   private void checkForecast(Model.Guest guest, GuestFile file) {
     String target = seen.restarts().get(file.vmid());
     if (target != null && !guest.tampered.contains(target)) {
-      Map<String, Content> there = new TreeMap<>();
-      seen.localDisks(file)
-          .forEach(
-              (key, volume) -> {
-                Optional<Content> content = seen.content(target, volume);
-                statistics.require(
-                    Invariant.FORECAST_RIGHT,
-                    content.isPresent()
-                        && content.get().size() == guest.disks.get(key).content().size(),
-                    "the forecast restarts VM %d on %s, where %s (%s) is %s; the guest has %s",
-                    file.vmid(),
-                    target,
-                    key,
-                    volume,
-                    describe(content),
-                    guest.disks.get(key).content());
-                there.put(key, content.orElseThrow());
-              });
-      statistics.require(
-          Invariant.FORECAST_RIGHT,
-          guest.had(there),
-          "the forecast restarts VM %d on %s from %s, which never was a state of this guest",
-          file.vmid(),
-          target,
-          there);
+      String claim = "the forecast restarts VM " + file.vmid();
+      checkStartable(Invariant.FORECAST_RIGHT, claim, file.vmid(), target);
     }
     boolean replicable =
         !seen.localDisks(file).isEmpty()

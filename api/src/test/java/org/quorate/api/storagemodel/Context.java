@@ -102,7 +102,7 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
     return change(guest -> guest.replicas.clear());
   }
 
-  /** Archives and replicas are told apart by their time in whole seconds. */
+  /** Archives and syncs are told apart by their time in whole seconds. */
   static void awaitNextSecond() throws InterruptedException {
     Thread.sleep(1001 - System.currentTimeMillis() % 1000);
   }

@@ -82,7 +82,8 @@ final class CopyOperations {
             !snapshot.mayBeLost()
                 && !c.file().isTemplate()
                 && (newest || c.cluster().kind() != StorageKind.ZFS))
-        .repeatable();
+        .repeatIf(seen -> seen.guests().get(c.vmid()).values().containsKey("lock"))
+.interruptionMay(c.change(guest -> guest.running = false));
   }
 
   static Optional<Plan> deleteSnapshot(Context c) {

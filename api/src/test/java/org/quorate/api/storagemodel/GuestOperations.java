@@ -83,7 +83,7 @@ final class GuestOperations {
         .mustBeRefusedIf(c.file().isSet("protection"))
         .mustSucceedIf(!c.file().isTemplate())
         .under(Fault.UNREACHABLE_PEER)
-        .repeatable()
+        .repeatIf(seen -> seen.guests().containsKey(c.vmid()))
         .planned();
   }
 
@@ -133,16 +133,14 @@ final class GuestOperations {
                     guest.replicas.add(source);
                   }
                 }))
-        .mustSucceedIf(plain && (toReplica && replicated || firstVisit && !hasCloudInit(c)))
+        .mustSucceedIf(plain && (toReplica && replicated || firstVisit))
         .variant((live ? "live" : "stopped") + (toReplica ? "-replica" : local ? "-local" : ""))
         .writesTo(c.cluster().pool(target, written))
         .under(Fault.KILLED_PEER, Fault.UNREACHABLE_PEER, Fault.CONCURRENT_WRITE)
         .planned();
   }
 
-  private static boolean hasCloudInit(Context c) {
-    return c.file().values().containsKey("ide2");
-  }
+  
 
   static Optional<Plan> protect(Context c) {
     if (!c.isAvailable()) {

@@ -1,29 +1,29 @@
 package org.quorate.api.storagemodel;
 
-/** What the test checks. A long run fails if one of them never had anything to check. */
+/** What the test checks, in that order. A long run fails if one of them never had anything to check. */
 enum Invariant {
   /** The model's guests exist, each on its node, unlocked, with the model's disks attached. */
   CONFIGURATION,
-  /** Exactly the running guests have a QEMU, on their own node, and none is left paused. */
-  RUN_STATE,
   /** Each attached disk reads as the model says. */
   DISK_CONTENT,
-  /** Each unused disk keeps its content, and none shows another guest's data. */
-  UNUSED_DISK_CONTENT,
+  /** Exactly the running guests have a QEMU, on their own node, and none is left paused. */
+  RUN_STATE,
   /** No volume is named twice, under any alias. */
   NO_SHARED_VOLUME,
-  /** Each volume is named by a configuration, or is a replica or a conflict copy. */
-  NO_ORPHAN,
-  /** A replica whose job is OK equals one state of the same guest, not older than its last sync. */
-  REPLICA_CONTENT,
+  /** Each unused disk keeps its content, and none shows another guest's data. */
+  UNUSED_DISK_CONTENT,
   /** The next run of a job is within its schedule's period. */
   JOB_SCHEDULED,
+  /** A replica whose job is OK equals one state of the same guest, not older than its last sync. */
+  REPLICA_CONTENT,
   /** Where the forecast restarts a guest, all of its disks are there, from one earlier state. */
   FORECAST_RIGHT,
   /** A guest with usable replicas restarts, and from the newest one. */
   NEWEST_REPLICA,
   /** Data that only a failed node has is never overwritten without a conflict copy. */
   CONFLICT_COPY,
+  /** Each volume is named by a configuration, or is a replica or a conflict copy. */
+  NO_ORPHAN,
   /** A valid command succeeds unless a fault strikes. */
   MUST_SUCCEED,
   /** A command that would damage a protected guest or a template is refused. */

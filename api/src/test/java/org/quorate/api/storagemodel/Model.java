@@ -116,7 +116,7 @@ final class Model {
   final Map<Integer, Guest> guests = new TreeMap<>();
   final List<Archive> archives = new ArrayList<>();
 
-  /** Volumes that the product is documented to leave, such as a failed node's disks. */
+  /** Volumes that the product is documented to leave, such as the replica of {@code pvesr delete --keep}. */
   final Set<Located> leftBehind = new HashSet<>();
 
   private int lastDiskId;

@@ -96,7 +96,7 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
             new ReplicaHostMethods(guests.replication()),
             new HaInsightMethods(
                 HaResources.of(etcPve, run, unused, view), view, InstantSource.system()));
-    return new NodeApi(guests, new MethodTable(methods), new ManualScheduler(jobs));
+    return new NodeApi(guests, new MethodTable(methods), new ManualScheduler(jobs, guests));
   }
 
   private static ReplicationMethods.Places places(Guests guests) {

@@ -41,8 +41,7 @@ record Observation(
       long lastSync,
       long nextSync,
       String error,
-      boolean ok,
-      boolean removing) {
+      boolean ok, boolean warning, boolean removing) {
     static Job of(String node, Map<?, ?> row) {
       long lastSync = number(row, "last_sync");
       String error = Objects.toString(row.get("error"), "");
@@ -54,7 +53,7 @@ record Observation(
           number(row, "next_sync"),
           error,
           lastSync > 0 && number(row, "fail_count") == 0 && error.isEmpty(),
-          row.containsKey("remove_job"));
+          row.containsKey("warning"), row.containsKey("remove_job"));
     }
 
     private static long number(Map<?, ?> row, String key) {

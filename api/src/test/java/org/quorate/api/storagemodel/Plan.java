@@ -1,5 +1,6 @@
 package org.quorate.api.storagemodel;
 
+import java.util.function.Predicate;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -47,7 +48,10 @@ final class Plan {
   Optional<Pool> destination = Optional.empty();
 
   /** Whether the documented recovery from an interruption is to give the command again. */
-  boolean repeatable;
+  Predicate<Observation> needsRepeat = seen -> false;
+
+  /** What an interruption may leave in addition to the state before or after the command. */
+  Optional<Consumer<Model>> interruption = Optional.empty();
 
   /** Disks whose first write follows, so that no two disks are alike. */
   List<String> newDisks = List.of();
@@ -97,8 +101,13 @@ final class Plan {
     return under(Fault.FULL_STORAGE, Fault.WRITE_ERRORS);
   }
 
-  Plan repeatable() {
-    repeatable = true;
+  Plan repeatIf(Predicate<Observation> needed) {
+    needsRepeat = needed;
+    return this;
+  }
+
+  Plan interruptionMay(Consumer<Model> change) {
+    interruption = Optional.of(change);
     return this;
   }
 

@@ -66,7 +66,7 @@ final class ReplicationOperations {
     AtomicReference<String> target = new AtomicReference<>(job.target());
     Plan.Action action =
         () -> {
-          if (c.seen().jobs().stream().filter(one -> one.vmid() == c.vmid()).count() > 1) {
+          if (job.lastSync() == Instant.now().getEpochSecond()) {
             Context.awaitNextSecond();
           }
           long began = Instant.now().getEpochSecond();
@@ -225,7 +225,7 @@ final class ReplicationOperations {
       guest.snapshots.replaceAll(
           (name, snapshot) -> new Model.Snapshot(snapshot.disks(), snapshot.memory(), true));
     }
-    model.leaveBehind(seen, lost, vmid);
+    
     guest.replicas.clear();
     guest.failedNode = lost;
     guest.node = node;

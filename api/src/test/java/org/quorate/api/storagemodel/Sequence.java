@@ -124,11 +124,20 @@ final class Sequence {
     plan.attempt.accept(before);
     Model after = before.copy();
     plan.effect.accept(after);
-    if (faulty && failure.isPresent() && plan.repeatable) {
+    if (faulty && failure.isPresent() && plan.needsRepeat.test(Observation.of(cluster))) {
       annotate("repeated: " + attempt(plan).orElse("done"));
     }
-    List<Model> legal =
-        failure.isEmpty() ? List.of(after) : faulty ? List.of(before, after) : List.of(before);
+    List<Model> legal = new ArrayList<>(List.of(failure.isEmpty() ? after : before));
+    if (faulty && failure.isPresent()) {
+      legal.add(after);
+      for (Model complete : List.of(before, after)) {
+        plan.interruption.ifPresent(
+            change -> {
+              legal.add(complete.copy());
+              change.accept(legal.getLast());
+            });
+      }
+    }
     settle(legal, faulty ? AFTER_FAULT : AFTER_SUCCESS);
     if (failure.isEmpty()) {
       fillNewDisks(command, plan);
@@ -209,9 +218,7 @@ final class Sequence {
   private void settle(List<Model> legal, Duration limit) throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     for (long pauseMs = 20; true; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE.toMillis())) {
-      for (String node : cluster.nodesOn()) {
-        cluster.runDueJobs(node, id -> false);
-      }
+      cluster.maintain();
       seen = Observation.of(cluster);
       List<Invariant.Violation> violations = new ArrayList<>();
       for (Model candidate : legal) {

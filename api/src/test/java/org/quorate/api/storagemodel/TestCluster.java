@@ -26,7 +26,8 @@ final class TestCluster implements AutoCloseable {
   static final List<String> NODES = List.of("node1", "node2", "node3");
 
   private static final AtomicInteger CLUSTERS = new AtomicInteger();
-  private static final int FIRMWARE_BYTES = 64 << 10;
+  private static final int REMOVAL_ATTEMPTS = 10;
+ private static final int FIRMWARE_BYTES = 64 << 10;
 
   private final int number = CLUSTERS.incrementAndGet();
   private final StorageKind kind;
@@ -212,6 +213,18 @@ final class TestCluster implements AutoCloseable {
         });
   }
 
+  /** Lets every node do the periodic maintenance of replication. */
+  void maintain() {
+    for (String node : nodesOn()) {
+      Daemon daemon = daemon(node);
+      daemon.execute(
+          () -> {
+            daemon.scheduler().maintain();
+            return null;
+          });
+    }
+  }
+
   private void startDaemon(String node) throws IOException {
     Daemon daemon = new Daemon(node, this);
     daemons.put(node, daemon);
@@ -293,6 +306,20 @@ final class TestCluster implements AutoCloseable {
     for (AutoCloseable resource : resources.reversed()) {
       resource.close();
     }
-    Host.deleteTree(root);
+    removeRoot();
+  }
+
+  /** Leaves a file in its place, or the dead daemons' background threads would make it again. */
+  private void removeRoot() throws IOException {
+    for (int attempt = 1; !Files.isRegularFile(root); attempt++) {
+      try {
+        Host.deleteTree(root);
+        Files.createFile(root).toFile().deleteOnExit();
+      } catch (IOException raced) {
+        if (attempt == REMOVAL_ATTEMPTS) {
+          throw raced;
+        }
+      }
+    }
   }
 }
