@@ -3,8 +3,10 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.util.Optional;
 import org.quorate.guest.blocks.Moment;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -42,6 +44,7 @@ record Adoption(
           at.tidy(vmid);
           findings.found(vmid, "it does not run");
         }
+        removeSourceTokens(vmid);
       } catch (Refused busy) {
         log.warn("{}", busy.getMessage());
       }
@@ -61,6 +64,18 @@ record Adoption(
         });
     backups.letGo();
     at.replicas().restart();
+  }
+
+  private void removeSourceTokens(VmId vmid) {
+    try {
+      Optional<VmConfig> config = at.store().read(vmid);
+      if (config.isPresent() && at.store().catalogs().read(vmid).isPresent()) {
+        SourceTokens.removeLeftOver(
+            at.storages(), at.settings().node(), GuestDisks.owned(vmid, config.get()));
+      }
+    } catch (IOException | InvalidInput later) {
+      log.warn("VM {}: replication tokens stay until the next sync: {}", vmid, later.getMessage());
+    }
   }
 
   private void sweep() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,14 @@ class ReplicaIdentityTest extends ReplicaScenario {
   private void createAgain() throws Exception {
     source.create(VM, Map.of("memory", "16", "scsi0", NEW_DISK), Progress.SILENT);
     fill(file(NODE1, DISK), "-P 2 1M 1M");
+  }
+
+  @Test
+  void aRestartedDaemonRemovesTheTokenOfAnInterruptedSync() throws Exception {
+    replicated();
+    Path token = Files.createFile(file(NODE1, ".source-node1"));
+    source.adopt((vmid, what) -> {});
+    assertThat(token).doesNotExist();
   }
 
   @Test

@@ -43,6 +43,19 @@ public final class SourceTokens implements AutoCloseable {
     }
   }
 
+  /** Removes the tokens that a daemon left when it was killed. Call with the guest's lock. */
+  public static void removeLeftOver(Storages storages, NodeName node, Collection<VolumeId> volumes)
+      throws IOException {
+    for (VolumeId volume : volumes) {
+      if (!storages.definition(volume.storage()).shared()) {
+        Optional<Path> directory = directory(storages, volume);
+        if (directory.isPresent()) {
+          Files.deleteIfExists(directory.get().resolve(PREFIX + node));
+        }
+      }
+    }
+  }
+
   /**
    * Checks on the target that these volumes are not another node's.
    *
