@@ -164,7 +164,8 @@ record Checker(Model model, Observation seen, Statistics statistics) {
         actual,
         states.getFirst().replicated());
     if (!job.warning()) {
-      checkStartable(Invariant.REPLICA_CONTENT, "job " + job.id() + " is OK", job.vmid(), job.target());
+      checkStartable(
+          Invariant.REPLICA_CONTENT, "job " + job.id() + " is OK", job.vmid(), job.target());
     }
   }
 
@@ -181,14 +182,21 @@ record Checker(Model model, Observation seen, Statistics statistics) {
                   invariant,
                   content.isPresent() && content.get().size() == own.size(),
                   "%s, but %s (%s) on %s is %s; the guest has %s",
-                  claim, key, volume, node, describe(content), own);
+                  claim,
+                  key,
+                  volume,
+                  node,
+                  describe(content),
+                  own);
               there.put(key, content.orElseThrow());
             });
     statistics.require(
         invariant,
         guest.had(there),
         "%s, but %s has %s, which never was a state of this guest",
-        claim, node, there);
+        claim,
+        node,
+        there);
   }
 
   private boolean hasReplica(String node, Model.State state) {
@@ -266,7 +274,10 @@ record Checker(Model model, Observation seen, Statistics statistics) {
         if (guest != null && guest.replicas.contains(node)) {
           return seen.guests().get(vmid).named().contains(volume);
         }
-        return seen.hasJob(vmid) && (guest == null || !guest.node.equals(node));
+        return seen.hasJob(vmid)
+            && (guest == null
+                || !guest.node.equals(node)
+                || guest.awaitingTakeover.contains(new Model.Located(node, volume)));
       }
     }
     return false;

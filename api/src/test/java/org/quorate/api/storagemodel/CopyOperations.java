@@ -83,7 +83,7 @@ final class CopyOperations {
                 && !c.file().isTemplate()
                 && (newest || c.cluster().kind() != StorageKind.ZFS))
         .repeatIf(seen -> seen.guests().get(c.vmid()).values().containsKey("lock"))
-.interruptionMay(c.change(guest -> guest.running = false));
+        .interruptionMay(c.change(guest -> guest.running = false));
   }
 
   static Optional<Plan> deleteSnapshot(Context c) {

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.quorate.api.ApiException;
@@ -49,6 +50,12 @@ final class Daemon implements OtherNodes, InstantSource {
   /** Threads that have no checkpoint ahead get this long to end before the next daemon starts. */
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(30);
 
+  private static final ThreadGroup ALL_DAEMONS = new ThreadGroup("daemons");
+
+  /** A killed daemon is restarted when the command ends, or when its peers keep calling it. */
+  private static final int CALLS_UNTIL_RESTART = 2;
+
+  private final AtomicInteger callsWhileDead = new AtomicInteger();
   private final String node;
   private final TestCluster cluster;
   private final Path locks;
@@ -61,7 +68,7 @@ final class Daemon implements OtherNodes, InstantSource {
     this.node = node;
     this.cluster = cluster;
     locks = Files.createTempDirectory(cluster.runDirectory(node).getParent(), "locks");
-    threads = new ThreadGroup(node);
+    threads = new ThreadGroup(ALL_DAEMONS, node);
     api = NodeApi.of(this, cluster);
   }
 
@@ -161,7 +168,7 @@ final class Daemon implements OtherNodes, InstantSource {
   @Override
   public Object ask(NodeName other, Request request) {
     checkpoint();
-    Daemon peer = cluster.daemon(other.value());
+    Daemon peer = peer(other.value());
     cluster.faults().checkpoint(peer);
     if (cluster.faults().dropsCall()) {
       throw new ApiException(CONNECT_FAILED, other + ": no route to host");
@@ -179,6 +186,18 @@ final class Daemon implements OtherNodes, InstantSource {
       throw new ApiException(ANSWER_FAILED, other + ": connection reset");
     }
     return answer;
+  }
+
+  private Daemon peer(String name) {
+    Daemon peer = cluster.daemon(name);
+    if (peer.isDead() && peer.callsWhileDead.incrementAndGet() > CALLS_UNTIL_RESTART) {
+      try {
+        cluster.restartIfKilled(name);
+      } catch (IOException | InterruptedException failed) {
+        throw new IllegalStateException(failed);
+      }
+    }
+    return cluster.daemon(name);
   }
 
   @Override
@@ -235,10 +254,12 @@ final class Daemon implements OtherNodes, InstantSource {
   private boolean isWorking() {
     Thread[] all = new Thread[threads.activeCount() + 8];
     return Arrays.stream(all, 0, threads.enumerate(all))
-        .anyMatch(one -> !stopped.contains(one) && !isIdleInPool(one));
+        .anyMatch(one -> !stopped.contains(one) && !isWaiting(one));
   }
 
-  private static boolean isIdleInPool(Thread thread) {
-    return Stream.of(thread.getStackTrace()).anyMatch(at -> at.getMethodName().equals("getTask"));
+  /** Whether it is an idle thread of a pool, or waits for the result of another thread. */
+  private static boolean isWaiting(Thread thread) {
+    return Stream.of(thread.getStackTrace())
+        .anyMatch(at -> at.getMethodName().matches("getTask|awaitDone"));
   }
 }

@@ -184,7 +184,9 @@ final class DiskOperations {
     }
     String key = c.command().pick("unused", c.file().unused().keySet());
     Optional<Content> content = c.seen().content(c.guest().node, c.file().unused().get(key));
-    return c.qm("set", Verb.POST, "/config", options("delete", key)).onAttempt(c.invalidateReplicas()).effect(
+    return c.qm("set", Verb.POST, "/config", options("delete", key))
+        .onAttempt(c.invalidateReplicas())
+        .effect(
             c.change(
                 guest -> {
                   unusedDisk(c, key).ifPresent(guest.unused::remove);

@@ -51,6 +51,7 @@ final class GuestOperations {
     }
     return c.qm("start", Verb.POST, "/status/start", options())
         .effect(c.change(guest -> guest.running = true))
+        .effect(c.change(guest -> guest.awaitingTakeover.clear()))
         .mustBeRefusedIf(c.file().isTemplate())
         .mustSucceedIf(true)
         .planned();
@@ -129,6 +130,9 @@ final class GuestOperations {
                 guest -> {
                   guest.node = target;
                   guest.tampered.remove(target);
+                  if (!live) {
+                    guest.awaitingTakeover.addAll(c.seen().localVolumes(target, c.vmid()));
+                  }
                   if (toReplica && !remap) {
                     guest.replicas.add(source);
                   }
@@ -139,8 +143,6 @@ final class GuestOperations {
         .under(Fault.KILLED_PEER, Fault.UNREACHABLE_PEER, Fault.CONCURRENT_WRITE)
         .planned();
   }
-
-  
 
   static Optional<Plan> protect(Context c) {
     if (!c.isAvailable()) {

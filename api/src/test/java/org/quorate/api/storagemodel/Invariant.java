@@ -1,6 +1,8 @@
 package org.quorate.api.storagemodel;
 
-/** What the test checks, in that order. A long run fails if one of them never had anything to check. */
+/**
+ * What the test checks, in that order. A long run fails if one of them never had anything to check.
+ */
 enum Invariant {
   /** The model's guests exist, each on its node, unlocked, with the model's disks attached. */
   CONFIGURATION,

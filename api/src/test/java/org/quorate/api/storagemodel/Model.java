@@ -61,6 +61,12 @@ final class Model {
 
     final List<Unreplicated> unreplicated = new ArrayList<>();
 
+    /**
+     * Replica volumes that were on its node when it arrived. Its next start or sync decides on
+     * them.
+     */
+    final Set<Located> awaitingTakeover = new HashSet<>();
+
     /** The patterns of the guest that it was restored over, whose other disks stay as unused. */
     final Set<Integer> inherited = new HashSet<>();
 
@@ -83,6 +89,7 @@ final class Model {
       copy.tampered.addAll(tampered);
       copy.unreplicated.addAll(unreplicated);
       copy.inherited.addAll(inherited);
+      copy.awaitingTakeover.addAll(awaitingTakeover);
       copy.failedNode = failedNode;
       return copy;
     }
@@ -116,7 +123,10 @@ final class Model {
   final Map<Integer, Guest> guests = new TreeMap<>();
   final List<Archive> archives = new ArrayList<>();
 
-  /** Volumes that the product is documented to leave, such as the replica of {@code pvesr delete --keep}. */
+  /**
+   * Volumes that the product is documented to leave, such as the replica of {@code pvesr delete
+   * --keep}.
+   */
   final Set<Located> leftBehind = new HashSet<>();
 
   private int lastDiskId;
@@ -153,16 +163,5 @@ final class Model {
           }
           guest.history.add(new State(List.copyOf(guest.disks.values()), replicated));
         });
-  }
-
-  /** Allows the volumes that a node has of a guest id to stay there. */
-  void leaveBehind(Observation seen, String node, int vmid) {
-    for (Storage storage : List.of(Storage.TANK, Storage.POND)) {
-      for (String name : seen.volumes(node, storage).keySet()) {
-        if (name.contains("-" + vmid + "-")) {
-          leftBehind.add(new Located(node, new Volume(storage, name)));
-        }
-      }
-    }
   }
 }

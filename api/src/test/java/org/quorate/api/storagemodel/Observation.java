@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.api.Verb;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -41,7 +42,9 @@ record Observation(
       long lastSync,
       long nextSync,
       String error,
-      boolean ok, boolean warning, boolean removing) {
+      boolean ok,
+      boolean warning,
+      boolean removing) {
     static Job of(String node, Map<?, ?> row) {
       long lastSync = number(row, "last_sync");
       String error = Objects.toString(row.get("error"), "");
@@ -53,7 +56,8 @@ record Observation(
           number(row, "next_sync"),
           error,
           lastSync > 0 && number(row, "fail_count") == 0 && error.isEmpty(),
-          row.containsKey("warning"), row.containsKey("remove_job"));
+          row.containsKey("warning"),
+          row.containsKey("remove_job"));
     }
 
     private static long number(Map<?, ?> row, String key) {
@@ -168,8 +172,16 @@ record Observation(
     return volumes.get(cluster.pool(node, storage));
   }
 
-  boolean isRunning(int vmid) {
-    return !qemus.get(vmid).isEmpty();
+  /** The local volumes that a node has under a guest's id. */
+  List<Model.Located> localVolumes(String node, int vmid) {
+    return Stream.of(Storage.TANK, Storage.POND)
+        .filter(cluster::isLocal)
+        .flatMap(
+            storage ->
+                volumes(node, storage).keySet().stream().map(name -> new Volume(storage, name)))
+        .filter(volume -> volume.name().contains("-" + vmid + "-"))
+        .map(volume -> new Model.Located(node, volume))
+        .toList();
   }
 
   Optional<Job> job(String id) {

@@ -1,6 +1,5 @@
 package org.quorate.api.storagemodel;
 
-import java.util.function.Predicate;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A command made concrete: what to run, what it must change, and whether it may be refused. */
 final class Plan {

@@ -98,6 +98,7 @@ final class ReplicationOperations {
               guest.replicas.remove(target.get());
               guest.replicas.add(target.get());
               guest.tampered.remove(target.get());
+              guest.awaitingTakeover.clear();
               guest.lastSync.put(job.id(), c.guest().history.size() - 1);
               disks
                   .values()
@@ -128,7 +129,7 @@ final class ReplicationOperations {
                     .effect(
                         model -> {
                           if (keep) {
-                            model.leaveBehind(c.seen(), job.target(), c.vmid());
+                            model.leftBehind.addAll(c.seen().localVolumes(job.target(), c.vmid()));
                           }
                         })
                     .mustSucceedIf(true));
@@ -225,7 +226,7 @@ final class ReplicationOperations {
       guest.snapshots.replaceAll(
           (name, snapshot) -> new Model.Snapshot(snapshot.disks(), snapshot.memory(), true));
     }
-    
+
     guest.replicas.clear();
     guest.failedNode = lost;
     guest.node = node;

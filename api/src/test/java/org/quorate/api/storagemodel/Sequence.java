@@ -20,6 +20,9 @@ final class Sequence {
   /** The same without a fault, when only the end of a migration is still under way. */
   private static final Duration AFTER_SUCCESS = AFTER_FAULT.dividedBy(6);
 
+  /** The transcript shows the time of steps that take longer. */
+  private static final Duration SLOW_STEP = Duration.ofSeconds(3);
+
   private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
   private static final List<Integer> FREE_KIB = List.of(0, 64, 256, 512, 1024);
 
@@ -69,7 +72,12 @@ final class Sequence {
         Optional<Plan> plan = command.operation().planner.apply(context(command));
         if (plan.isPresent()) {
           executed.add(command);
+          long began = System.nanoTime();
           step(command, plan.get());
+          Duration took = Duration.ofNanos(System.nanoTime() - began);
+          if (took.compareTo(SLOW_STEP) > 0) {
+            annotate(took.toSeconds() + " s");
+          }
           statistics.count(Invariant.PROGRESS, "checked");
         }
       }
@@ -107,7 +115,9 @@ final class Sequence {
     struck.ifPresent(this::annotate);
     struck.ifPresent(any -> statistics.count(fault, "struck"));
     failure.ifPresent(message -> annotate("failed: " + message));
-    cluster.restartKilledDaemons();
+    for (String node : TestCluster.NODES) {
+      cluster.restartIfKilled(node);
+    }
 
     boolean harmless = fault == Fault.CONCURRENT_WRITE || fault == Fault.CLOCK_AHEAD;
     boolean faulty = struck.isPresent() && !harmless;

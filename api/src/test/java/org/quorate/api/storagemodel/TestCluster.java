@@ -27,7 +27,7 @@ final class TestCluster implements AutoCloseable {
 
   private static final AtomicInteger CLUSTERS = new AtomicInteger();
   private static final int REMOVAL_ATTEMPTS = 10;
- private static final int FIRMWARE_BYTES = 64 << 10;
+  private static final int FIRMWARE_BYTES = 64 << 10;
 
   private final int number = CLUSTERS.incrementAndGet();
   private final StorageKind kind;
@@ -232,12 +232,10 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Does what systemd does for a daemon that was killed. */
-  void restartKilledDaemons() throws IOException, InterruptedException {
-    for (String node : nodesOn()) {
-      if (daemon(node).isDead()) {
-        daemon(node).drain();
-        startDaemon(node);
-      }
+  synchronized void restartIfKilled(String node) throws IOException, InterruptedException {
+    if (isOn(node) && daemon(node).isDead()) {
+      daemon(node).drain();
+      startDaemon(node);
     }
   }
 
@@ -299,6 +297,7 @@ final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() throws Exception {
+    poweredOff.addAll(NODES);
     daemons.values().forEach(Daemon::kill);
     for (String node : daemons.keySet()) {
       powerOff(node);
