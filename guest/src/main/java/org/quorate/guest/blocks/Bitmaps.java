@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.quorate.guest.qmp.QmpException;
 import tools.jackson.databind.JsonNode;
 
 /** Marks of what changes in disks. Those in qcow2 files outlive the program that has them open. */
@@ -54,7 +55,14 @@ public final class Bitmaps {
             "node", node, "target", name, "bitmaps", List.of(Map.of("node", from, "name", other))));
   }
 
+  /** A bitmap stored in an image that is open read-only stays until the image is writable. */
   public void remove(String node, String name) throws IOException, InterruptedException {
-    blocks.execute("block-dirty-bitmap-remove", Map.of("node", node, "name", name));
+    try {
+      blocks.execute("block-dirty-bitmap-remove", Map.of("node", node, "name", name));
+    } catch (QmpException refused) {
+      if (!Moment.readOnlyNodes(blocks).contains(node)) {
+        throw refused;
+      }
+    }
   }
 }
