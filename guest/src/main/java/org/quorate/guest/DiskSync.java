@@ -14,6 +14,7 @@ import org.quorate.guest.ReplicatedDisks.Disk;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.SentDisk;
+import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
@@ -112,8 +113,11 @@ final class DiskSync {
     boolean resumable =
         replica.arriving().filter(ofThisDisk).isPresent()
             && among(there.arriving()).filter(old -> old.bytes() == bytes).isPresent();
-    if (held && (base || settled && idle)) {
+    if (held && base) {
       basis = Basis.SAME;
+    } else if (held && settled && idle) {
+      basis = Basis.REPLICA;
+      unchanged = true;
     } else if (!disk.seen()) {
       basis = held ? Basis.REPLICA : Basis.NOTHING;
     } else {
@@ -174,7 +178,16 @@ final class DiskSync {
       at.replicas().still().note(vmid, point, copy().volume(), path());
     }
     if (disk.seen()) {
-      new Bitmaps(open.blocks(disk)).add(open.own(disk), since(point), persistent);
+      Bitmaps bitmaps = new Bitmaps(open.blocks(disk));
+      try {
+        bitmaps.add(open.own(disk), since(point), persistent);
+      } catch (QmpException refused) {
+        if (!persistent) {
+          throw refused;
+        }
+        persistent = false; // qcow2 version 2 cannot store bitmaps
+        bitmaps.add(open.own(disk), since(point), false);
+      }
     }
   }
 

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
@@ -36,7 +35,6 @@ import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.RecoveryPoint;
 import org.quorate.model.replication.ReplicaCatalog;
-import org.quorate.storage.StorageConfig;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
@@ -110,7 +108,7 @@ final class KeptReplicas {
     Holding kept = holdings.read(guest);
     if (kept.replica().phase() == Phase.COMPLETE) {
       String failure = losses.remove(guest);
-      apply(guest);
+      apply(guest, Optional.empty());
       if (failure != null) {
         throw new Refused(
             "node '%s' cannot update the replica of VM %s: %s"
@@ -128,7 +126,7 @@ final class KeptReplicas {
       return;
     }
     // The QEMU and the TPM of an incoming migration have the files open.
-    boolean inUse = QemuProcess.find(new RunFiles(settings.run().toString()), guest).isPresent();
+    boolean inUse = isInUse(guest);
     List<CopiedDisk> intact = new ArrayList<>();
     for (CopiedDisk disk : kept.disks()) {
       if (inUse || isIntact(guest, whole.get(), disk)) {
@@ -144,10 +142,14 @@ final class KeptReplicas {
     }
   }
 
+  private boolean isInUse(VmId guest) throws IOException {
+    return QemuProcess.find(new RunFiles(settings.run().toString()), guest).isPresent();
+  }
+
   private boolean isIntact(VmId guest, Point whole, CopiedDisk disk) throws IOException {
     VolumeId volume = disk.volume();
-    if (storages.config().storage(volume.storage()).isEmpty()) {
-      return false;
+    if (!files.isAvailable(disk)) {
+      return storages.config().storage(volume.storage()).isPresent(); // disabled, not lost
     }
     Path path = storages.path(volume);
     return !(StillDisks.isAble(path) && still.isModified(guest, whole, volume, path))
@@ -157,8 +159,7 @@ final class KeptReplicas {
   /** Acts on what other nodes noted while this one may have been offline. */
   private void followNotes(VmId guest) throws IOException, InterruptedException {
     NodeName node = settings.node();
-    if (!notes.exist(node, guest)
-        || QemuProcess.find(new RunFiles(settings.run().toString()), guest).isPresent()) {
+    if (!notes.exist(node, guest) || isInUse(guest)) {
       return;
     }
     if (notes.isObsolete(node, guest)) {
@@ -210,6 +211,7 @@ final class KeptReplicas {
       if (before.replica().phase() == Phase.COMPLETE) {
         throw new Refused("the last copy of VM " + guest + " is still being written: ask again");
       }
+      files.requireReplaceable(guest, arrival.disks());
       endWriting(guest);
       Replica replica = before.replica().step(Input.OPEN, Optional.of(arrival.point()));
       List<CopiedDisk> known = before.disks();
@@ -328,7 +330,7 @@ final class KeptReplicas {
   Holding complete(VmId guest, Point point) throws IOException {
     Holding kept = applying(guest);
     if (isWriting(kept, point)) {
-      apply(guest);
+      apply(guest, Optional.of(point));
     } else if (!kept.replica().has(point)) {
       throw new Refused(
           Objects.requireNonNullElse(losses.remove(guest), "what had arrived is lost"));
@@ -336,7 +338,7 @@ final class KeptReplicas {
     return kept;
   }
 
-  private void apply(VmId guest) {
+  private void apply(VmId guest, Optional<Point> sent) {
     if (completing.add(guest)) {
       Thread.ofPlatform()
           .daemon()
@@ -345,7 +347,7 @@ final class KeptReplicas {
               () -> {
                 ReentrantLock turn = turn(guest);
                 try {
-                  applyNow(guest);
+                  applyNow(guest, sent);
                 } catch (IOException | RuntimeException resists) {
                   losses.put(guest, String.valueOf(resists.getMessage()));
                   log.warn("the replica of VM {}: {}", guest, resists.getMessage());
@@ -359,9 +361,12 @@ final class KeptReplicas {
     }
   }
 
-  private void applyNow(VmId guest) throws IOException, InterruptedException {
+  /**
+   * @param sent the point of which its source said that all is sent; another may be arriving by now
+   */
+  private void applyNow(VmId guest, Optional<Point> sent) throws IOException, InterruptedException {
     Holding kept = holdings.read(guest);
-    if (kept.replica().phase() == Phase.WRITING) {
+    if (sent.isPresent() && isWriting(kept, sent.get())) {
       boolean closed = false;
       try {
         closed = close(guest, kept.arriving());
@@ -382,10 +387,8 @@ final class KeptReplicas {
       Replica replica = kept.replica().step(Input.APPLIED, Optional.empty());
       for (VolumeId volume : volumes(kept.arriving())) {
         storages.deleteForeignReplicationSnapshots(volume);
-        if (StillDisks.isAble(storages.path(volume))) {
-          still.note(guest, replica.whole().orElseThrow(), volume, storages.path(volume));
-        }
       }
+      noteFiles(guest, replica.whole().orElseThrow(), kept.arriving());
       holdings.write(guest, new Holding(kept.job(), replica, kept.arriving(), List.of()));
       losses.remove(guest);
     }
@@ -413,6 +416,9 @@ final class KeptReplicas {
   void remove(VmId guest) throws IOException, InterruptedException {
     ReentrantLock turn = turn(guest);
     try {
+      if (isInUse(guest)) {
+        throw new Refused("VM " + guest + " is migrating to its replica: try again afterwards");
+      }
       if (store.read(guest).isEmpty()) {
         free(guest);
       }
@@ -424,17 +430,15 @@ final class KeptReplicas {
   private void free(VmId guest) throws IOException, InterruptedException {
     endWriting(guest);
     Holding kept = holdings.read(guest);
-    StorageConfig known = storages.config();
-    Predicate<CopiedDisk> defined = disk -> known.storage(disk.volume().storage()).isPresent();
-    List<CopiedDisk> arriving = kept.arriving().stream().filter(defined).toList();
-    List<CopiedDisk> disks = new ArrayList<>(kept.disks().stream().filter(defined).toList());
+    List<CopiedDisk> arriving = files.available(kept.arriving());
+    List<CopiedDisk> disks = files.available(kept.disks());
     if (kept.replica().phase() == Phase.COMPLETE) {
       disks.addAll(files.placed(arriving));
     }
     SourceTokens.requireNone(storages, settings.node(), volumes(disks));
     files.drop(arriving, List.of());
     for (VolumeId volume : volumes(disks)) {
-      storages.freeReplaced(volume, guest);
+      files.free(guest, volume);
     }
     holdings.remove(guest);
     still.forget(guest);
@@ -460,7 +464,7 @@ final class KeptReplicas {
         return;
       }
       if (holdings.read(guest).replica().phase() == Phase.COMPLETE) {
-        applyNow(guest);
+        applyNow(guest, Optional.empty());
       } else {
         drop(guest);
       }
@@ -479,9 +483,32 @@ final class KeptReplicas {
     return still;
   }
 
-  /** This node's own disks are the replica from now on: the guest goes to the other one's. */
-  void leave(VmId guest, Holding as) throws IOException {
-    holdings.write(guest, as);
+  /**
+   * Records this node's own disks as the replica of a guest that has left.
+   *
+   * @return false if the guest's new node was faster and is sending a full copy
+   */
+  boolean leave(VmId guest, Holding as) throws IOException {
+    ReentrantLock turn = turn(guest);
+    try {
+      if (holdings.has(guest)) {
+        return false;
+      }
+      holdings.write(guest, as);
+      noteFiles(guest, as.replica().whole().orElseThrow(), as.disks());
+      return true;
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /** Remembers the files' modification times, by which later writes to them are noticed. */
+  private void noteFiles(VmId guest, Point point, List<CopiedDisk> disks) throws IOException {
+    for (VolumeId volume : volumes(disks)) {
+      if (StillDisks.isAble(storages.path(volume))) {
+        still.note(guest, point, volume, storages.path(volume));
+      }
+    }
   }
 
   /** Whether this node has a replica of the guest, or what arrives of it. */
@@ -496,7 +523,7 @@ final class KeptReplicas {
       if (kept.replica().phase() == Phase.WRITING) {
         drop(guest);
       } else if (kept.replica().phase() == Phase.COMPLETE) {
-        apply(guest);
+        apply(guest, Optional.empty());
       }
     }
   }

@@ -135,7 +135,7 @@ final class LeavingDisks {
 
   /** Frees them: the guest runs on the target with its own. */
   void free() throws IOException {
-    if (at.replicas().has(vmid)) {
+    if (replica.keepAsReplica()) {
       progress.line("the VM's replicated disks on this node are its replica now");
     }
     new LeftDisks(at).free(vmid, progress);
@@ -145,10 +145,10 @@ final class LeavingDisks {
   void release() throws InterruptedException {
     try {
       new LeftDisks(at).keep(vmid);
-      replica.release();
       if (at.process(vmid).isPresent()) {
         new Mirrors(blocks).release();
       }
+      replica.release();
     } catch (IOException left) {
       progress.warn("a disk is still being copied: " + left.getMessage());
     }

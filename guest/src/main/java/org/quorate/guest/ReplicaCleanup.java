@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.quorate.guest.files.CleanupNotes;
+import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.files.SourceTokens;
@@ -16,7 +17,16 @@ import org.quorate.storage.VolumeId;
 /** Removes a guest's replicas from other nodes. */
 record ReplicaCleanup(Workplace at, Cluster cluster) {
   /** Removes the replica of one of this node's guests. It stops counting before it is freed. */
-  void remove(VmId vmid, NodeName target) throws IOException {
+  void remove(VmId vmid, NodeName target) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) { // a migration may be about to use the replica
+      if (MigrationSource.hasLocked(at.config(vmid))) {
+        throw new Refused("VM " + vmid + " is being migrated: its replica is removed later");
+      }
+      removeLocked(vmid, target);
+    }
+  }
+
+  private void removeLocked(VmId vmid, NodeName target) throws IOException {
     ReplicaCatalogs catalogs = at.store().catalogs();
     // The point stays listed without disks, so that a destroy still finds it if this fails.
     var emptied =

@@ -35,6 +35,9 @@ final class ReplicaHandOver {
   /** The last round, prepared while the guest runs; null when there is none. */
   private @Nullable ReplicaSource prepared;
 
+  /** What this node's disks are once the guest has left; set by {@link #finish}. */
+  private @Nullable Holding left;
+
   ReplicaHandOver(
       Workplace at,
       VmId vmid,
@@ -74,6 +77,10 @@ final class ReplicaHandOver {
 
   /** The guest stays: what was prepared is of no use. */
   void release() throws IOException {
+    if (left != null) {
+      left = null;
+      var unused = at.store().catalogs().change(vmid, now -> now.without(at.settings().node()));
+    }
     ReplicaSource last = prepared;
     prepared = null;
     if (last != null) {
@@ -104,9 +111,20 @@ final class ReplicaHandOver {
     prepared = null;
     ReplicaSource last = run(ready == null ? source(alive, true, open) : ready);
     awaitApplied(last.point(), alive);
-    at.replicas().leave(vmid, new Holding(job(), shows(last.point()), last.copied(), List.of()));
+    left = new Holding(job(), shows(last.point()), last.copied(), List.of());
     var unused =
         at.store().catalogs().change(vmid, now -> now.leaving(at.settings().node(), target));
+  }
+
+  /**
+   * Records the disks here as the replica. Call only when the guest is the other node's for good: a
+   * guest that resumes here writes to them again.
+   *
+   * @return false if there was no last sync
+   */
+  boolean keepAsReplica() throws IOException {
+    Holding record = left;
+    return record != null && at.replicas().leave(vmid, record);
   }
 
   private void awaitApplied(Point point, BooleanSupplier alive)

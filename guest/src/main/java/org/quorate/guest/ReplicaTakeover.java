@@ -57,7 +57,8 @@ record ReplicaTakeover(
     for (CopiedDisk disk : kept.disks()) {
       String volume = disk.volume().toString();
       if (sameGuest && disks.disk(volume).isEmpty()) {
-        freeRemoved(guest, disk.volume());
+        // It may have been moved or reassigned, and this may be its only copy now.
+        keepRemoved(guest, disk.volume());
       } else if (!sameGuest || listed.filter(point -> !catalog.holds(point, volume)).isPresent()) {
         files.keepAsConflict(disk.volume(), "it is not a copy of VM " + guest + "'s current disk");
       } else if (listed.isPresent() && arrived) {
@@ -71,7 +72,7 @@ record ReplicaTakeover(
     log.info("VM {} continues here from its recovery point {}", guest, whole.seconds());
     if (!migrated) {
       noteAbandoned(guest, config, catalog, disks);
-      dropWhatStayedBehind(guest, config, disks);
+      dropWhatStayedBehind(guest, config, disks, failedNode(catalog).isPresent());
       try {
         CloudInit.allocateMissing(storages, guest, config);
       } catch (IOException | InvalidInput later) { // the start tries again, and reports it
@@ -84,12 +85,14 @@ record ReplicaTakeover(
             guest, now -> now.resumedFrom(node, sequence, whole.seconds()).ownedBy(node));
   }
 
-  /** The copy of a disk that the guest removed after the last sync. */
-  private void freeRemoved(VmId guest, VolumeId volume) throws IOException {
+  private void keepRemoved(VmId guest, VolumeId volume) throws IOException {
     try {
-      storages.free(volume);
-    } catch (InvalidInput needed) {
-      log.warn("VM {}: a former replica is kept: {}", guest, needed.getMessage());
+      if (isSeed(volume)) {
+        return; // earlier releases replicated it, and the guest still names it
+      }
+      files.keepAsConflict(volume, "it left VM " + guest + " after the last sync");
+    } catch (InvalidInput stays) {
+      log.warn("VM {}: '{}' keeps its name: {}", guest, volume, stays.getMessage());
     }
   }
 
@@ -109,11 +112,15 @@ record ReplicaTakeover(
     }
   }
 
+  /** The node that had the guest, unless it handed the guest over after a last sync. */
+  private Optional<NodeName> failedNode(ReplicaCatalog catalog) {
+    return catalog.owner().filter(owner -> !owner.equals(node) && catalog.replica(owner).isEmpty());
+  }
+
   /** After a failover the former node still has the guest's disks under their names. */
   private void noteAbandoned(VmId guest, VmConfig config, ReplicaCatalog catalog, LocalDisks disks)
       throws IOException {
-    Optional<NodeName> former =
-        catalog.owner().filter(owner -> !owner.equals(node) && catalog.replica(owner).isEmpty());
+    Optional<NodeName> former = failedNode(catalog);
     if (former.isPresent()) {
       List<String> volumes = new ArrayList<>();
       disks.disks().stream()
@@ -130,9 +137,14 @@ record ReplicaTakeover(
   }
 
   /** Marks snapshots as lost, and removes the entries of unused disks that are not here. */
-  private void dropWhatStayedBehind(VmId guest, VmConfig config, LocalDisks disks)
+  private void dropWhatStayedBehind(VmId guest, VmConfig config, LocalDisks disks, boolean failover)
       throws IOException {
     VmConfig changed = LostSnapshots.mark(config, disks.snapshots());
+    Optional<VolumeId> memory = Hibernation.of(config).filter(saved -> failover);
+    if (memory.isPresent()) { // it would corrupt the file systems on these older disks
+      log.warn("VM {} boots anew: its saved memory '{}' is discarded", guest, memory.get());
+      changed = changed.without("lock"); // the next start frees it
+    }
     for (LocalDisks.Disk disk : disks.disks()) {
       if (disk.use() == LocalDisks.Use.UNUSED && !exists(disk.volume())) {
         log.warn("VM {}: {} '{}' stayed on the failed node", guest, disk.key(), disk.volume());

@@ -113,6 +113,8 @@ public final class Replication {
     ReplicaSource source = new ReplicaSource(at, wish, cluster.replicas(target), held, progress);
     Round end = source.run();
     if (end.stage() == Round.Stage.WHOLE) {
+      // A node of an earlier release ignores the note; later it would apply to other disks.
+      catalogs().notes().clearAbandoned(target, vmid);
       for (CopiedDisk disk : source.copied()) {
         at.storages().deleteForeignReplicationSnapshots(disk.volume());
       }
@@ -126,7 +128,7 @@ public final class Replication {
   }
 
   /** Removes the replica that another node keeps. */
-  public void remove(VmId vmid, NodeName target) throws IOException {
+  public void remove(VmId vmid, NodeName target) throws IOException, InterruptedException {
     new ReplicaCleanup(at, cluster).remove(vmid, target);
   }
 

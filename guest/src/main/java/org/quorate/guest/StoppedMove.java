@@ -48,14 +48,23 @@ record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster
       Progress progress)
       throws IOException, InterruptedException {
     progress.line("bringing the VM's replica on node '" + target + "' up to date");
-    new ReplicaHandOver(at, vmid, target, () -> cluster.replicas(target), terms, progress)
-        .finish(() -> cluster.online().contains(target), false);
+    ReplicaHandOver replica =
+        new ReplicaHandOver(at, vmid, target, () -> cluster.replicas(target), terms, progress);
+    replica.finish(() -> cluster.online().contains(target), false);
     CopiedDisks others = copied.except(ReplicatedDisks.of(at, config, target).keys(config));
-    if (others.of(vmid, config).isEmpty()) {
-      at.store().handOver(vmid, target);
-      at.tidy(vmid);
-    } else {
-      new StoppedCopy(at, cluster, others, terms).run(vmid, config, target, progress);
+    try {
+      if (others.of(vmid, config).isEmpty()) {
+        at.store().handOver(vmid, target);
+        at.tidy(vmid);
+      } else {
+        new StoppedCopy(at, cluster, others, terms).run(vmid, config, target, progress);
+      }
+    } finally {
+      if (at.store().read(target, vmid).isPresent()) {
+        var recorded = replica.keepAsReplica();
+      } else {
+        replica.release();
+      }
     }
   }
 }

@@ -101,7 +101,7 @@ record NodeKeys(Path dir) {
     List<String> argv = new ArrayList<>(List.of("openssl"));
     for (String word : words) {
       boolean file =
-          word.matches("(pve/|ca\\.|node[12]\\.csr|ext).*") && !word.startsWith("extended");
+          word.matches("(pve/|ca\\.|node[123]\\.csr|ext).*") && !word.startsWith("extended");
       argv.add(file ? dir.resolve(word).toString() : word);
     }
     Program.Result result = Program.run(argv, TwoNodes.LIMIT);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.guest.copy.FailingTargets;
 import org.quorate.guest.replication.Point;
 import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;
 
@@ -148,6 +150,71 @@ class ReplicaIdentityTest extends ReplicaScenario {
 
     set(source, "scsi2", NEW_DISK + ",replicate=no");
     assertThat(replicaOn(NODE2)).isEqualTo("scsi2 has replicate=0");
+  }
+
+  @Test
+  void aFailoverKeepsTheReplicaOfADiskThatLeftTheGuestSinceTheLastSync() throws Exception {
+    replicated();
+    set(source, "scsi1", NEW_DISK);
+    copy(source, NODE2);
+    source.create(new VmId(101), Map.of(), Progress.SILENT);
+    source
+        .disks()
+        .give(
+            new Reassignment.Place(VM, "scsi0", Optional.empty()),
+            new Reassignment.Place(new VmId(101), "scsi0", Optional.empty()),
+            progress);
+
+    giveToNode2();
+    destination.start(VM, false, Progress.SILENT);
+
+    holds(conflictCopy(NODE2), "-P 1 0 1M");
+  }
+
+  @Test
+  void aDisabledStorageWithAFormerReplicaDoesNotStopTheJob() throws Exception {
+    replicated();
+    source
+        .disks()
+        .move(
+            VM,
+            "scsi0",
+            new StorageId("other"),
+            Optional.empty(),
+            true,
+            Optional.empty(),
+            progress);
+    Path storages = dir.resolve("pve/node2.cfg");
+    Files.writeString(
+        storages, Files.readString(storages).replace("dir: own\n", "dir: own\n\tdisable 1\n"));
+
+    copy(source, NODE2);
+
+    assertThat(replicaOn(NODE2)).isEqualTo("OK");
+  }
+
+  @Test
+  void aReplicaKeptFromADeletedJobIsNotOneOfTheJobThatReusesItsNumber() throws Exception {
+    set(source, "scsi0", NEW_DISK);
+    sync(source, 0, NODE3);
+    assertThat(replicaOn(NODE3)).isEqualTo("none");
+
+    copy(source, NODE2);
+    giveToNode2();
+
+    assertThat(replicaOn(NODE3)).isEqualTo("none");
+  }
+
+  @Test
+  void laterSyncsByANodeOfAnEarlierReleaseSupersedeTheCatalog() throws Exception {
+    replicated();
+    giveToNode2();
+    long later = Instant.now().getEpochSecond() + 600;
+    Files.writeString(
+        dir.resolve("pve/replication.cfg"), "local: 100-0\n\ttarget node1\n\tsource node2\n");
+    Files.writeString(dir.resolve("pve/nodes/node2/replicas"), "100-0 node1 " + later + "\n");
+
+    assertThat(replicaOn(NODE1)).isEqualTo("OK");
   }
 
   @Test

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.copy.FailingTargets;
 import org.quorate.guest.replication.Basis;
+import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;
 
@@ -115,6 +118,55 @@ class ReplicaMigrationTest extends ReplicaScenario {
     assertThat(files(NODE2)).anyMatch(name -> name.contains("cloudinit"));
   }
 
+  /** Loses quorum after the last sync, so that the guest resumes on its source. */
+  private void failedMigration() throws Exception {
+    way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
+    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("no quorum");
+    quorate = true;
+  }
+
+  @Test
+  void theDisksOfAGuestThatStayedAreNoReplica() throws Exception {
+    set(source, "scsi0", QCOW2);
+    source.start(VM, false, Progress.SILENT);
+
+    failedMigration();
+
+    assertThat(source.replication().holding(VM)).isEqualTo(Holding.NONE);
+    assertThat(source.replication().catalogs().read(VM).orElseThrow().replica(NODE1)).isEmpty();
+    write(source, "scsi0", "-P 1 0 1M");
+    migrate(source, NODE2, TERMS);
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+  }
+
+  @Test
+  void aHibernatedGuestNeverResumesOnOlderDisks() throws Exception {
+    set(source, "scsi0", QCOW2);
+    source.start(VM, false, Progress.SILENT);
+    copy(source, NODE2);
+    source.hibernate(VM, Optional.of(new StorageId("store")), progress);
+    assertThat(replicaOn(NODE2)).startsWith("vmstate holds hibernation state");
+
+    giveToNode2();
+    copy(destination, NODE1);
+
+    assertThat(destination.isAsleep(VM)).isFalse();
+  }
+
+  @Test
+  void anImageThatCannotStoreBitmapsIsReplicated() throws Exception {
+    set(source, "scsi0", QCOW2);
+    String disk = file(NODE1, DISK).toString();
+    FailingTargets.run("qemu-img", "amend", "-f", "qcow2", "-o", "compat=0.10", disk);
+    copy(source, NODE2);
+    fill(file(NODE1, DISK), "-P 1 0 1M");
+
+    copy(source, NODE2);
+
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+  }
+
   @Test
   void aGuestMigratesToItsJobsTargetBeforeTheFirstSync() throws Exception {
     set(source, "scsi0", QCOW2);
@@ -153,6 +205,8 @@ class ReplicaMigrationTest extends ReplicaScenario {
   void aTemplateIsReplicatedWhileItsLinkedCloneRuns(String format) throws Exception {
     String base = "base-100-disk-0." + format;
     VmId clone = new VmId(101);
+    delete(source, "virtio0");
+    delete(source, "unused0");
     set(source, "scsi0", "own:0.004,format=" + format);
     fill(file(NODE1, "vm-100-disk-0." + format), "-P 1 0 1M");
     source.clones().template(VM, progress);
@@ -173,8 +227,9 @@ class ReplicaMigrationTest extends ReplicaScenario {
 
       holds(file(NODE2, base), "-P 1 0 1M");
       assertThat(files(NODE1)).containsExactly(base);
-      assertThatThrownBy(() -> destination.replication().remove(VM, NODE1))
-          .hasMessageContaining("linked clones");
+      destination.destroy(VM, false, false, progress);
+      assertThat(files(NODE1)).as("the clone still needs it").containsExactly(base);
+      source.create(VM, Map.of(), Progress.SILENT);
     } finally {
       source.stop(clone, false, Progress.SILENT);
     }

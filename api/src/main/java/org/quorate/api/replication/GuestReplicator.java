@@ -37,7 +37,8 @@ public final class GuestReplicator implements Replicator {
   }
 
   @Override
-  public void remove(ReplicationJob job, Progress progress) throws IOException {
+  public void remove(ReplicationJob job, Progress progress)
+      throws IOException, InterruptedException {
     replication.remove(job.guest(), job.target());
     progress.line("the copies on node '" + job.target() + "' are removed");
   }

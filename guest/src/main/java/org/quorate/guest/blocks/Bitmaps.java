@@ -38,6 +38,19 @@ public final class Bitmaps {
     return names;
   }
 
+  /** Whether the bitmap marks nothing, or does not exist. */
+  boolean isEmpty(String node, String name) throws IOException, InterruptedException {
+    for (JsonNode one : blocks.execute("query-named-block-nodes", Map.of("flat", true))) {
+      for (JsonNode bitmap : one.path("dirty-bitmaps")) {
+        if (one.path("node-name").asString("").equals(node)
+            && bitmap.path("name").asString("").equals(name)) {
+          return bitmap.path("count").asLong(0) == 0;
+        }
+      }
+    }
+    return true;
+  }
+
   /** Marks what changes from now on. */
   public void add(String node, String name, boolean persistent)
       throws IOException, InterruptedException {

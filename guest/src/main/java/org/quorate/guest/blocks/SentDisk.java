@@ -21,7 +21,7 @@ public final class SentDisk {
   private final Blocks blocks;
   private final String node;
 
-  /** Whether the copy has begun, which of a whole disk is when the bitmap says something. */
+  /** Whether the bitmap is known to say what is left, even if it is empty. */
   private boolean begun;
 
   /**
@@ -40,18 +40,25 @@ public final class SentDisk {
    */
   public void prepare(String own, Optional<String> bitmap)
       throws IOException, InterruptedException {
-    Bitmaps bitmaps = new Bitmaps(blocks);
-    bitmaps.add(node, LEFT, false);
+    addLeft();
     if (bitmap.isPresent()) {
-      bitmaps.merge(node, LEFT, own, bitmap.get());
+      new Bitmaps(blocks).merge(node, LEFT, own, bitmap.get());
       begun = true;
     }
   }
 
   /** Says that nothing is to be sent: the disk did not change. */
   public void prepareNothing() throws IOException, InterruptedException {
-    new Bitmaps(blocks).add(node, LEFT, false);
+    addLeft();
     begun = true;
+  }
+
+  private void addLeft() throws IOException, InterruptedException {
+    Bitmaps bitmaps = new Bitmaps(blocks);
+    if (bitmaps.of(node, true).contains(LEFT)) { // of a migration that was cancelled
+      bitmaps.remove(node, LEFT);
+    }
+    bitmaps.add(node, LEFT, false);
   }
 
   /**
@@ -88,8 +95,9 @@ public final class SentDisk {
       copy.put("sync", begun ? "bitmap" : "full");
       copy.put("bitmap", LEFT);
       copy.put("bitmap-mode", "always");
-      begun = true;
+      // A full copy fills the bitmap only when its job starts; before that it says "nothing left".
       target.copy(JOB, "blockdev-backup", copy, there, percent);
+      begun = true;
     } finally {
       blocks.remove(THERE);
     }
@@ -103,7 +111,7 @@ public final class SentDisk {
    */
   public boolean keep(String own, String name, String since, boolean persistent)
       throws IOException, InterruptedException {
-    if (!begun) {
+    if (!begun && new Bitmaps(blocks).isEmpty(node, LEFT)) {
       return false;
     }
     Bitmaps bitmaps = new Bitmaps(blocks);

@@ -85,7 +85,10 @@ public final class ReplicaCatalogs {
       ReplicaLookup lookup = lookup();
       LocalDisks disks = lookup.disks(config.get());
       Optional<ReplicaCatalog> stored = read(vmid);
-      ReplicaCatalog before = stored.isPresent() ? stored.get() : first(vmid, lookup, disks);
+      ReplicaCatalog before =
+          stored.isPresent() && !lookup.isSuperseded(vmid, stored.get())
+              ? stored.get()
+              : first(vmid, lookup, disks);
       ReplicaCatalog after = change.apply(before.following(disks));
       if (!stored.equals(Optional.of(after))) {
         replace(etcPve.resolve(ReplicaCatalog.path(vmid)), ReplicaCatalogText.text(after));

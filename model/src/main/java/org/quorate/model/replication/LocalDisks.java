@@ -89,6 +89,12 @@ public record LocalDisks(
         disks.add(pending);
       }
     }
+    // Memory on shared storage is still newer than any replica of the local disks.
+    if (main.containsKey("vmstate")
+        && disks.stream().anyMatch(disk -> disk.use() == Use.DRIVE)
+        && disks.stream().noneMatch(disk -> disk.use() == Use.MEMORY)) {
+      disks.add(new Disk("vmstate", main.get("vmstate"), 0, Use.MEMORY));
+    }
     List<String> snapshots = new ArrayList<>();
     sections.forEach(
         (name, values) -> {

@@ -26,6 +26,9 @@ public record RecoveryPoint(
     boolean complete,
     boolean diverged,
     SortedMap<String, Disk> disks) {
+  /** The highest number that a job can have, which none has in practice. */
+  private static final int NO_JOB = 999_999_999;
+
   /** Which disk the copy of a volume is of, and its size then. */
   public record Disk(String identity, long bytes) {}
 
@@ -42,6 +45,10 @@ public record RecoveryPoint(
     SortedMap<String, Disk> kept = new TreeMap<>(disks);
     kept.keySet().retainAll(present);
     return new RecoveryPoint(node, job, id, seconds, sequence, true, diverged, kept);
+  }
+
+  RecoveryPoint withoutJob() {
+    return new RecoveryPoint(node, NO_JOB, id, seconds, sequence, complete, diverged, disks);
   }
 
   RecoveryPoint asDiverged() {

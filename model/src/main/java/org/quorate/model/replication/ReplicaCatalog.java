@@ -103,6 +103,8 @@ public record ReplicaCatalog(
       NodeName node, int job, String id, long seconds, Map<String, Long> bytes) {
     List<RecoveryPoint> all = new ArrayList<>(points);
     all.removeIf(point -> point.node().equals(node) && !point.complete());
+    // A replica that a deleted job left elsewhere is not one of the job that reuses its number.
+    all.replaceAll(p -> p.job() == job && !p.node().equals(node) ? p.withoutJob() : p);
     all.add(new RecoveryPoint(node, job, id, seconds, sequence + 1, false, false, copies(bytes)));
     return new ReplicaCatalog(guest, generation, sequence + 1, owner, disks, all);
   }

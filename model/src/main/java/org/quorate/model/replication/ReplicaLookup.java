@@ -79,17 +79,40 @@ public final class ReplicaLookup {
     Optional<ReplicaCatalog> catalog =
         files.read(ReplicaCatalog.path(vmid)).map(ReplicaCatalogText::parse);
     SortedMap<NodeName, ReplicaState> replicas =
-        catalog.isPresent() ? listed(catalog.get(), own, disks) : uncatalogued(owner, own, disks);
+        catalog.isPresent() && !isSuperseded(vmid, catalog.get())
+            ? listed(owner, catalog.get(), own, disks)
+            : uncatalogued(owner, own, disks);
     replicas.remove(owner);
     return Optional.of(new GuestReplicas(owner, disks, replicas));
   }
 
-  /** A job's replica counts before the job is reversed, too: its number is enough. */
+  /** Whether a node of an earlier release, which keeps no catalog, has synced the guest since. */
+  public boolean isSuperseded(VmId vmid, ReplicaCatalog catalog) throws IOException {
+    long newest =
+        catalog.points().stream().mapToLong(RecoveryPoint::seconds).max().orElse(Long.MAX_VALUE);
+    for (ReplicationJob job : jobs(vmid)) {
+      Optional<NodeName> source =
+          job.source().filter(node -> !Optional.of(node).equals(catalog.owner()));
+      if (source.isPresent()
+          && ReplicaTimes.parse(files.read(ReplicaTimes.path(source.get())).orElse("")).stream()
+              .anyMatch(told -> told.job().equals(job.id()) && told.seconds() > newest)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The replica that a migration left counts before its job is reversed, too. */
   private static SortedMap<NodeName, ReplicaState> listed(
-      ReplicaCatalog catalog, List<ReplicationJob> jobs, LocalDisks disks) {
+      NodeName owner, ReplicaCatalog catalog, List<ReplicationJob> jobs, LocalDisks disks) {
     SortedMap<NodeName, ReplicaState> replicas = new TreeMap<>();
     for (RecoveryPoint point : catalog.points()) {
-      if (point.complete() && jobs.stream().anyMatch(job -> job.number() == point.job())) {
+      if (point.complete()
+          && jobs.stream()
+              .anyMatch(
+                  job ->
+                      job.number() == point.job()
+                          && (job.target().equals(point.node()) || job.target().equals(owner)))) {
         replicas.put(point.node(), GuestReplicas.state(catalog, point, disks));
       }
     }

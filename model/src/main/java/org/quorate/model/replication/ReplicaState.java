@@ -26,7 +26,7 @@ public record ReplicaState(NodeName node, long seconds, long sequence, List<Gap>
     RESIZED("was resized after the last sync", true),
     EXCLUDED("has replicate=0", false),
     HOST_DEVICE("is a device of the host", false),
-    MEMORY("is on local storage, and hibernation state is not replicated", false);
+    MEMORY("holds hibernation state, which is not replicated", false);
 
     private final String text;
     private final boolean closedBySync;

@@ -44,7 +44,9 @@ final class ReplicaVolumes implements ReplicaStore {
   }
 
   private boolean isOnTop(VolumeId volume) throws IOException, InterruptedException {
-    return storages.find(volume).isPresent() && snapshots(volume).has(WHOLE);
+    // On thin LVM, asking for the snapshot restores the name after an interrupted rollback.
+    boolean thin = storages.definition(volume.storage()).type().equals("lvmthin");
+    return (thin || storages.find(volume).isPresent()) && snapshots(volume).has(WHOLE);
   }
 
   @Override

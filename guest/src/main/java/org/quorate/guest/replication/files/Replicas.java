@@ -67,12 +67,48 @@ public final class Replicas {
     }
     for (CopiedDisk disk : known) {
       if (!contains(arrived, disk.volume())) {
-        try {
-          storages.freeReplaced(disk.volume(), guest);
-        } catch (InvalidInput needed) {
-          log.warn("VM {}: a former replica is kept: {}", guest, needed.getMessage());
-        }
+        free(guest, disk.volume());
       }
+    }
+  }
+
+  /** Frees a replica's volume, unless linked clones need it or its storage is disabled. */
+  public void free(VmId guest, VolumeId volume) throws IOException {
+    try {
+      storages.freeReplaced(volume, guest);
+    } catch (InvalidInput needed) {
+      log.warn("VM {}: a former replica is kept: {}", guest, needed.getMessage());
+    }
+  }
+
+  /** Whether the disk's storage is defined and enabled on this node. */
+  public boolean isAvailable(CopiedDisk disk) throws IOException {
+    return storages
+        .config()
+        .storage(disk.volume().storage())
+        .filter(storage -> storage.refusal(node).isEmpty())
+        .isPresent();
+  }
+
+  /** Those that are {@link #isAvailable}; a list of the caller's own. */
+  public List<CopiedDisk> available(List<CopiedDisk> disks) throws IOException {
+    List<CopiedDisk> available = new ArrayList<>();
+    for (CopiedDisk disk : disks) {
+      if (isAvailable(disk)) {
+        available.add(disk);
+      }
+    }
+    return available;
+  }
+
+  /**
+   * Checks before anything is sent that no volume in the way has to stay as it is.
+   *
+   * @throws InvalidInput if one is the base of linked clones, or another guest uses it
+   */
+  public void requireReplaceable(VmId guest, List<CopiedDisk> disks) throws IOException {
+    for (CopiedDisk disk : sent(disks)) {
+      storages.requireExclusive("overwrite", disk.volume(), guest);
     }
   }
 
@@ -117,7 +153,7 @@ public final class Replicas {
   /** Removes what was arriving, but for these disks. */
   public void drop(List<CopiedDisk> arriving, List<CopiedDisk> but)
       throws IOException, InterruptedException {
-    for (CopiedDisk disk : sent(arriving)) {
+    for (CopiedDisk disk : available(sent(arriving))) {
       boolean kept =
           but.stream()
               .anyMatch(one -> one.volume().equals(disk.volume()) && one.basis() == Basis.REST);
