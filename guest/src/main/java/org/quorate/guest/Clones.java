@@ -18,6 +18,7 @@ import org.quorate.guest.files.GuestLocks;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
@@ -267,7 +268,8 @@ public final class Clones {
         "smbios1",
         Smbios.of(UUID.fromString(uuid)).toString(),
         (old, fresh) -> PropertyString.parse(old, "uuid").with("uuid", uuid).toString());
-    values.computeIfPresent("vmgenid", (key, old) -> UUID.randomUUID().toString());
+    values.computeIfPresent(
+        "vmgenid", (key, old) -> Flag.isOff(old) ? old : UUID.randomUUID().toString());
     String made = "ctime=" + Instant.now().getEpochSecond();
     values.computeIfPresent("meta", (key, old) -> old.replaceFirst("\\bctime=[0-9]+", made));
     for (Net net : Net.in(values)) {
