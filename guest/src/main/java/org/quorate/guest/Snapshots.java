@@ -276,6 +276,15 @@ public final class Snapshots {
     // Tells the guest's programs that time went back.
     values.computeIfPresent("vmgenid", (key, old) -> UUID.randomUUID().toString());
     VmConfig changed = config.withValues(values).withPending(VmConfig.empty().pending());
+    // A disk that another snapshot names is kept as unused, too: it has data written since.
+    for (String key : config.values().keySet()) {
+      Optional<VolumeId> disk =
+          key.equals(MEMORY) ? Optional.empty() : GuestDisks.disk(vmid, config.values(), key);
+      if (disk.isPresent()
+          && GuestDisks.references(changed).stream().noneMatch(disk.get()::isSameAs)) {
+        changed = GuestDisks.withUnused(changed, disk.get());
+      }
+    }
     return GuestChange.nothingLost(vmid, config, changed, new TreeSet<>());
   }
 

@@ -100,6 +100,21 @@ class SnapshotsTest {
   }
 
   @Test
+  void aDiskThatOnlyALaterSnapshotHasStaysAsUnused() throws Exception {
+    take("first");
+    node.guests.set(
+        VM, ConfigChange.set(Map.of("scsi2", "store:0.01,format=qcow2")), Progress.SILENT);
+    take("second");
+
+    rollback("first");
+    assertThat(config().values()).containsEntry("unused0", "store:100/vm-100-disk-1.qcow2");
+    rollback("first");
+    assertThat(config().values()).containsKey("unused0").doesNotContainKey("unused1");
+    rollback("second");
+    assertThat(config().values()).containsKey("scsi2").doesNotContainKey("unused0");
+  }
+
+  @Test
   void whatCameAfterADeletedSnapshotComesAfterItsParent() throws Exception {
     for (String name : List.of("aa", "bb", "cc")) {
       take(name);
