@@ -50,12 +50,16 @@ final class Host {
 
   /** Reads a file or device past the page cache, which still shows writes that the device lost. */
   static byte[] readDirect(Path file) throws IOException {
+    return readDirect(file, Integer.MAX_VALUE);
+  }
+
+  static byte[] readDirect(Path file, int maxBytes) throws IOException {
     try (FileChannel in =
         FileChannel.open(file, StandardOpenOption.READ, ExtendedOpenOption.DIRECT)) {
-      byte[] bytes = new byte[Math.toIntExact(in.size())];
+      byte[] bytes = new byte[(int) Math.min(maxBytes, in.size())];
       ByteBuffer buffer = BUFFER.get();
       for (int at = 0; at < bytes.length; ) {
-        int read = in.read(buffer.clear().limit(BUFFER_BYTES), at);
+        int read = in.read(buffer.clear().limit(Math.min(BUFFER_BYTES, maxBytes)), at);
         if (read <= 0 || at + read > bytes.length) {
           throw new IOException(file + " changed its size while it was read");
         }

@@ -3,6 +3,8 @@ package org.quorate.api.storagemodel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -12,9 +14,17 @@ final class LogicalVolumes implements Pool {
   private static final int THIN_POOL_MIB = 48;
   private static final String FILLER = "filler";
 
+  /** The label and the header of the metadata area, which has the metadata's checksum. */
+  private static final int HEADER_BYTES = 8192;
+
   private final String group;
   private final boolean thin;
   private final LoopDevice device;
+
+  /** The volumes, and the device's header when they were listed. */
+  private List<String> names = List.of();
+
+  private byte[] listedAt = {};
 
   LogicalVolumes(String group, boolean thin) throws IOException {
     this.group = group;
@@ -24,7 +34,14 @@ final class LogicalVolumes implements Pool {
     Host.run("vgcreate", "-q", "-s", "1m", group, device.path());
     if (thin) {
       Host.run(
-          "lvcreate", "-q", "-L", THIN_POOL_MIB + "m", "--errorwhenfull=y", "-T", group + "/data");
+          "lvcreate",
+          "-q",
+          "-L",
+          THIN_POOL_MIB + "m",
+          "--errorwhenfull=y",
+          "--poolmetadataspare=n",
+          "-T",
+          group + "/data");
     }
   }
 
@@ -54,11 +71,24 @@ final class LogicalVolumes implements Pool {
     }
   }
 
+  /** Runs lvs only if the group's metadata has changed: programs start slowly under emulation. */
+  private List<String> names() throws IOException {
+    byte[] header = Host.readDirect(device.path(), HEADER_BYTES);
+    if (!Arrays.equals(header, listedAt)) {
+      names =
+          Host.run("lvs", "--noheadings", "-o", "lv_name", group)
+              .lines()
+              .map(String::strip)
+              .toList();
+      listedAt = header;
+    }
+    return names;
+  }
+
   @Override
   public Map<String, Content> read() throws IOException {
     Map<String, Content> volumes = new TreeMap<>();
-    for (String line : Host.run("lvs", "--noheadings", "-o", "lv_name", group).lines().toList()) {
-      String name = line.strip();
+    for (String name : names()) {
       if (!name.equals("data") && !name.startsWith("snap_")) {
         try {
           volumes.put(
