@@ -253,7 +253,7 @@ final class Hibernation {
     try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       listener.bind(UnixDomainSocketAddress.of(socket));
       qmp.execute("stop", Program.NO_LIMIT); // it flushes all disks
-      qmp.execute("migrate-set-parameters", Map.of("max-bandwidth", 1L << 40), LIMIT);
+      new SendingQemu(qmp).prepareToSave();
       CompletableFuture<Long> written = new CompletableFuture<>();
       Thread.ofVirtual()
           .name("state-" + vmid)

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.Transfer;
 import org.quorate.guest.migration.nodes.StreamAddress;
@@ -84,6 +85,20 @@ public final class SendingQemu {
     if (terms.compressed()) {
       qmp.execute("migrate-set-parameters", COMPRESSION, LIMIT);
     }
+  }
+
+  /**
+   * Makes ready to write the memory to a local stream. QEMU keeps the settings of an earlier
+   * migration, incoming or outgoing, and would expect TLS and a peer that answers.
+   */
+  public void prepareToSave() throws IOException, InterruptedException {
+    List<Map<String, Object>> off =
+        Stream.of("auto-converge", "return-path", "pause-before-switchover", POST_COPY, COMPRESSING)
+            .map(capability -> with(capability, false))
+            .toList();
+    qmp.execute("migrate-set-capabilities", Map.of("capabilities", off), LIMIT);
+    qmp.execute(
+        "migrate-set-parameters", Map.of("tls-creds", "", "max-bandwidth", UNLIMITED), LIMIT);
   }
 
   /** Begins to send, after {@link #prepare}. */
