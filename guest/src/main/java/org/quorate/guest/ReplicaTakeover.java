@@ -126,9 +126,12 @@ record ReplicaTakeover(
       disks.disks().stream()
           .filter(disk -> disk.use() != LocalDisks.Use.HOST_DEVICE)
           .forEach(disk -> volumes.add(disk.volume()));
-      GuestDisks.references(config).stream()
-          .filter(ReplicaTakeover::isSeed)
-          .forEach(seed -> volumes.add(seed.toString()));
+      // Also the cloud-init drive, saved memory, and disks that only snapshots name.
+      GuestDisks.owned(guest, config).stream()
+          .map(volume -> volume.own().toString())
+          .sorted()
+          .filter(volume -> !volumes.contains(volume))
+          .forEachOrdered(volumes::add);
       store
           .catalogs()
           .notes()

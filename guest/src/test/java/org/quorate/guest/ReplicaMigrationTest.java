@@ -180,6 +180,27 @@ class ReplicaMigrationTest extends ReplicaScenario {
   }
 
   @Test
+  void aFailedNodeSetsAsideTheVolumesThatOnlySnapshotsName() throws Exception {
+    delete(source, "virtio0");
+    set(source, "scsi0", QCOW2);
+    set(source, "scsi1", QCOW2);
+    source.start(VM, false, Progress.SILENT);
+    source.snapshots().take(VM, "before", "", true, progress);
+    source.stop(VM, false, Progress.SILENT);
+    source.set(
+        VM,
+        new ConfigChange(Map.of(), List.of("scsi1"), List.of(), Optional.empty(), false, true),
+        Progress.SILENT);
+    copy(source, NODE2);
+
+    giveToNode2();
+    destination.start(VM, false, Progress.SILENT);
+    source.replication().cleanUp();
+
+    assertThat(files(NODE1)).hasSize(3).allMatch(name -> name.contains("-conflict-"));
+  }
+
+  @Test
   void snapshotsBlockAMigrationByNameButNotAFailback() throws Exception {
     delete(source, "virtio0");
     set(source, "scsi0", QCOW2);
