@@ -18,6 +18,7 @@ import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.Moment;
 import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.copy.DurableWrites;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
@@ -49,6 +50,12 @@ final class DisksAtOnce implements AutoCloseable {
   private Set<String> nodes = Set.of();
 
   private final List<Path> aside = new ArrayList<>();
+
+  /** Of the fleecing images, opened before their first write. */
+  private final List<DurableWrites> fleecing = new ArrayList<>();
+
+  /** Set by {@link #confirm}: the kernel reports a lost write only once. */
+  private @Nullable IOException lostWrite;
 
   /** The volumes that the constructor activated for a stopped guest. */
   private final List<VolumeId> activated = new ArrayList<>();
@@ -175,6 +182,9 @@ final class DisksAtOnce implements AutoCloseable {
       aside.add(old);
       Files.deleteIfExists(old);
       Files.createFile(old);
+      if (!still) {
+        fleecing.add(DurableWrites.toNew(old.toString()));
+      }
       if (disk.seen()) {
         drives.put(disk.key(), new Moment.Drive(disk.volume().size().bytes(), old));
       }
@@ -225,6 +235,20 @@ final class DisksAtOnce implements AutoCloseable {
       if (!disk.seen()) {
         open(disk, beside(disk));
       }
+    }
+  }
+
+  /** Confirms what was read so far: a fleecing image that lost a write supplies wrong blocks. */
+  void confirm() throws IOException {
+    try {
+      for (DurableWrites image : fleecing) {
+        image.confirm();
+      }
+    } catch (IOException failed) {
+      lostWrite = failed;
+    }
+    if (lostWrite != null) {
+      throw lostWrite;
     }
   }
 
@@ -279,6 +303,9 @@ final class DisksAtOnce implements AutoCloseable {
           running.close();
         }
       } finally {
+        for (DurableWrites image : fleecing) {
+          image.close();
+        }
         for (Path old : aside) {
           Files.deleteIfExists(old);
         }

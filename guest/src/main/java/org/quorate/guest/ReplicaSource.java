@@ -350,6 +350,7 @@ final class ReplicaSource {
             failed);
       }
     }
+    open.getFirst().confirm();
     return Answer.DONE;
   }
 
@@ -375,6 +376,7 @@ final class ReplicaSource {
 
   private Answer keep() throws IOException, InterruptedException {
     try {
+      open.getFirst().confirm();
       for (DiskSync disk : disks) {
         disk.keep(point);
       }

@@ -16,6 +16,7 @@ import org.quorate.guest.files.GuestLocks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeChains.Operation;
@@ -274,7 +275,8 @@ public final class Snapshots {
     SortedMap<String, String> values = options(snapshot);
     values.put(PARENT, name);
     // Tells the guest's programs that time went back.
-    values.computeIfPresent("vmgenid", (key, old) -> UUID.randomUUID().toString());
+    values.computeIfPresent(
+        "vmgenid", (key, old) -> Flag.isOff(old) ? old : UUID.randomUUID().toString());
     VmConfig changed = config.withValues(values).withPending(VmConfig.empty().pending());
     // A disk that another snapshot names is kept as unused, too: it has data written since.
     for (String key : config.values().keySet()) {
