@@ -75,17 +75,23 @@ suite_kernel_model() {
   done
 }
 
+class_names() {
+  sed 's#.*/src/test/java/##; s/\.java$//; s#/#.#g'
+}
+
 suite_kernel_storage() {
+  local classes
+  mapfile -t classes < <(tagged_sources kernel-storage | class_names)
   prepare lab
   stage "the storage contract on LVM, ZFS, NFS and CIFS; LVM's options; iSCSI" bin/test-storages \
-    org.quorate.storage.{StorageContractTest,block.LvmStorageTest,iscsi.IscsiServerTest}
-  stage "shared LVM from two kernels" bin/test-storages --shared-lvm
+    org.quorate.storage.{StorageContractTest,block.LvmStorageTest} "${classes[@]}"
+  stage "shared LVM from two kernels" bin/test-storages --shared-lvm "$(tagged_sources shared-lvm | class_names)"
   stage "SCSI reservations on an iSCSI server" bin/test-reservations
 }
 
 suite_kernel_guests() {
   local classes
-  mapfile -t classes < <(tagged_sources kernel-guests | sed 's#.*/src/test/java/##; s/\.java$//; s#/#.#g')
+  mapfile -t classes < <(tagged_sources kernel-guests | class_names)
   prepare lab
   stage "running guests and replicas on thin LVM, ZFS and NFS" bin/test-storages "${classes[@]}"
 }
@@ -99,8 +105,7 @@ suite_rbd() {
   prepare unit ceph
   stage "the storage contract on a real RBD pool" test_classes \
     storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/storage/src/test/with-ceph/bin/java"
-  stage "destroying real Ceph pools" test_classes \
-    ceph/src/test/java/org/quorate/ceph/PoolContentTest.java -Djvm="$PWD/storage/src/test/with-ceph/bin/java"
+  stage "destroying real Ceph pools" tagged_tests rbd -Djvm="$PWD/storage/src/test/with-ceph/bin/java"
 }
 
 suite_ceph() {

@@ -7,14 +7,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.storage.block.Programs;
+import org.quorate.testing.Suite;
 
 /** Destroying pools of the real Ceph that suite {@code rbd} starts. */
+@Tag(Suite.RBD)
 @EnabledIfSystemProperty(named = "quorate.test.ceph", matches = ".+")
 class PoolContentTest {
   private static final String CONFIG = System.getProperty("quorate.test.ceph", "");

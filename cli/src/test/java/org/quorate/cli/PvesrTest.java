@@ -59,7 +59,12 @@ class PvesrTest {
         .startsWith("JobID      Enabled    Target ")
         .contains("100-0      Yes        local/node2")
         .contains("pending")
-        .endsWith("0 OK\n");
+        .endsWith("0 no replica yet\n");
+    Map<String, Object> synced = new TreeMap<>(job);
+    synced.put("last_sync", 1_766_520_000L);
+    Terminal later = terminal(List.of(synced));
+    assertThat(later.run("pvesr", "status")).isZero();
+    assertThat(later.shown()).endsWith("0 OK\n");
   }
 
   @Test

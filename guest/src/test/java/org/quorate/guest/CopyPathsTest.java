@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.blocks.Blocks;
-import org.quorate.guest.copy.FailingTargets;
+import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.nodes.Room;

@@ -1,6 +1,6 @@
 package org.quorate.guest;
 
-import static org.quorate.guest.copy.FailingTargets.run;
+import static org.quorate.guest.blocks.FailingTargets.run;
 
 import java.nio.file.Path;
 

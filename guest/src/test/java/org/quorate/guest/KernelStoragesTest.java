@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.guest.copy.FailingTargets;
+import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.replication.Basis;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;

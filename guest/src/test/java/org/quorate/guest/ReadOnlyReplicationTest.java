@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.guest.copy.FailingTargets;
+import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.quorate.guest.copy.FailingTargets;
+import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.replication.Point;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.guest.copy.FailingTargets;
+import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.StorageId;

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.copy.FailingTargets;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 

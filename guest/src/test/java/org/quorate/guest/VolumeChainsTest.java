@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.guest.GuestDiskContent.assertHolds;
 import static org.quorate.guest.GuestDiskContent.write;
-import static org.quorate.guest.copy.FailingTargets.run;
+import static org.quorate.guest.blocks.FailingTargets.run;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

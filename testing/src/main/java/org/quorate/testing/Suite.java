@@ -32,6 +32,15 @@ public final class Suite {
   /** Guests on storage types that need kernel modules; runs in a virtual machine. */
   public static final String KERNEL_GUESTS = "kernel-guests";
 
+  /** Storages that need the kernel of a virtual machine. */
+  public static final String KERNEL_STORAGE = "kernel-storage";
+
+  /** Runs in two virtual machines at once; part of the suite kernel-storage. */
+  public static final String SHARED_LVM = "shared-lvm";
+
+  /** Needs a real Ceph on this host. */
+  public static final String RBD = "rbd";
+
   /** Disk moves of running guests in a lab, under faults. */
   public static final String DISK_MOVES = "disk-moves";
 

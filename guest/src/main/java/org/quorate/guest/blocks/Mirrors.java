@@ -6,8 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
-import org.quorate.guest.copy.DurableWrites;
-import org.quorate.guest.copy.ZeroFilter;
 import org.quorate.guest.qmp.QmpException;
 
 /**

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.quorate.guest.copy.DurableWrites;
+import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.iscsi.IscsiUrl;
 import org.quorate.storage.process.Program;

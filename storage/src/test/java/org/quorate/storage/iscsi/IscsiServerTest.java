@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.quorate.model.StorageId;
@@ -17,11 +18,13 @@ import org.quorate.storage.StorageConfig;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.block.Programs;
+import org.quorate.testing.Suite;
 
 /**
  * open-iscsi and libiscsi against Linux's own target, in the machine of {@code bin/test-storages}.
  * The target has two portals, and admits only the host's initiator name.
  */
+@Tag(Suite.KERNEL_STORAGE)
 @EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
 class IscsiServerTest {
   private static final String TARGET = "iqn.2026-01.example:store";

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
@@ -25,12 +26,14 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.block.Programs;
+import org.quorate.testing.Suite;
 
 /**
  * One volume group, used from two kernels. {@code bin/test-storages --shared-lvm} runs this class
  * in two virtual machines at once. Both go through the same steps, and each carries out its own;
  * JUnit's order of methods is deterministic.
  */
+@Tag(Suite.SHARED_LVM)
 @EnabledIfSystemProperty(named = "quorate.test.node", matches = "[12]")
 class SharedLvmTest {
   private static final int NODE = Integer.getInteger("quorate.test.node", 0);

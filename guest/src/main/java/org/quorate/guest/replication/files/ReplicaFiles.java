@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.guest.copy.DurableWrites;
+import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.nodes.CopiedDisk;

@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.Exports;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.StorageDaemon;
-import org.quorate.guest.copy.DurableWrites;
-import org.quorate.guest.copy.ZeroFilter;
+import org.quorate.guest.blocks.ZeroFilter;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 

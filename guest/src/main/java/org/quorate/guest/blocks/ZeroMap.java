@@ -1,4 +1,4 @@
-package org.quorate.guest.copy;
+package org.quorate.guest.blocks;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;

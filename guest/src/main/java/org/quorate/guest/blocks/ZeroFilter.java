@@ -1,4 +1,4 @@
-package org.quorate.guest.copy;
+package org.quorate.guest.blocks;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -7,7 +7,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.quorate.guest.blocks.Blocks;
 
 /**
  * Keeps a mirror from writing zeros to a target that already reads as zeros, so that the target

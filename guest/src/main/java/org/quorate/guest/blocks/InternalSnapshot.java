@@ -1,4 +1,4 @@
-package org.quorate.guest.copy;
+package org.quorate.guest.blocks;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
-import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
 

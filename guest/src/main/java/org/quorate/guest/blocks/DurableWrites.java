@@ -1,4 +1,4 @@
-package org.quorate.guest.copy;
+package org.quorate.guest.blocks;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.storage.process.Whole;

@@ -1,8 +1,8 @@
-package org.quorate.guest.copy;
+package org.quorate.guest.blocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.quorate.guest.copy.FailingTargets.run;
+import static org.quorate.guest.blocks.FailingTargets.run;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.guest.blocks.Blocks;
-import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.testing.Suite;
 
 /** Writes that a target loses are reported, whoever wrote them. */
