@@ -133,7 +133,7 @@ final class Model {
 
   Model copy() {
     Model copy = new Model();
-    guests.forEach((vmid, guest) -> copy.guests.put(vmid, guest.blocks()));
+    guests.forEach((vmid, guest) -> copy.guests.put(vmid, guest.copy()));
     copy.archives.addAll(archives);
     copy.leftBehind.addAll(leftBehind);
     copy.lastDiskId = lastDiskId;
