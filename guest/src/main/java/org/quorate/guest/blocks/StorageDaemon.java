@@ -104,8 +104,13 @@ public final class StorageDaemon implements AutoCloseable {
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
-    for (String name : List.of(MONITOR, NBD, PID)) {
-      Files.deleteIfExists(directory.resolve(name));
+    // Besides its sockets there may be other files of the tool, such as a ZeroFilter's tables.
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        Files.deleteIfExists(file);
+      }
+    } catch (NoSuchFileException endedBefore) {
+      return;
     }
     Files.deleteIfExists(directory);
   }

@@ -72,7 +72,7 @@ public final class ReplicaReceiver implements AutoCloseable {
   public void close() throws IOException {
     try {
       daemon.close();
-      ZeroFilter.removeFiles(daemon.blocks());
+
     } finally {
       for (DurableWrites disk : writes.values()) {
         disk.close();
