@@ -133,11 +133,15 @@ final class LeavingDisks {
     }
   }
 
-  /** Frees them: the guest runs on the target with its own. */
-  void free() throws IOException {
+  /** The guest runs on the target: the replicated ones here become its replica. */
+  void keepReplica() throws IOException {
     if (replica.keepAsReplica()) {
       progress.line("the VM's replicated disks on this node are its replica now");
     }
+  }
+
+  /** Frees the others. */
+  void free() throws IOException {
     new LeftDisks(at).free(vmid, progress);
   }
 

@@ -310,8 +310,9 @@ final class MigrationSource {
     try {
       stop.stop(vmid, progress);
       if (runs) {
+        disks.keepReplica();
+        awaitUnlocked(); // until then the configuration names the former volumes
         disks.free();
-        awaitUnlocked();
       }
       return Reply.of(Answer.DONE);
     } catch (IOException left) {
