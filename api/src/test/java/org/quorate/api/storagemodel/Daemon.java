@@ -251,7 +251,7 @@ final class Daemon implements OtherNodes, InstantSource {
     }
   }
 
-  private boolean isWorking() {
+  boolean isWorking() {
     Thread[] all = new Thread[threads.activeCount() + 8];
     return Arrays.stream(all, 0, threads.enumerate(all))
         .anyMatch(one -> !stopped.contains(one) && !isWaiting(one));

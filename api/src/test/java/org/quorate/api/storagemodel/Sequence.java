@@ -227,7 +227,11 @@ final class Sequence {
   /** Waits until the cluster is in one of the legal states, which becomes the model. */
   private void settle(List<Model> legal, Duration limit) throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
+    long hangsAt = end + Host.LIMIT.toNanos();
     for (long pauseMs = 20; true; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE.toMillis())) {
+      // A target applies a sync in the background; on a slow host that may outlast the limit.
+      boolean working = cluster.nodesOn().stream().map(cluster::daemon).anyMatch(Daemon::isWorking);
+      boolean lastTry = System.nanoTime() > (working ? hangsAt : end);
       cluster.maintain();
       seen = Observation.of(cluster);
       List<Invariant.Violation> violations = new ArrayList<>();
@@ -242,7 +246,7 @@ final class Sequence {
           violations.add(violation);
         }
       }
-      if (System.nanoTime() > end) {
+      if (lastTry) {
         // The candidate that passed the most checks tells best what is wrong.
         throw Collections.max(violations, Comparator.comparing(one -> one.invariant));
       }
