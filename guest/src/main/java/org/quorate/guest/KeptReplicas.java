@@ -1,7 +1,6 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +14,6 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ConfigStore;
 import org.quorate.guest.migration.tls.TlsDirectory;
-import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
@@ -33,7 +30,6 @@ import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
-import org.quorate.model.replication.RecoveryPoint;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -54,6 +50,7 @@ final class KeptReplicas {
   private final StillDisks still;
   private final Storages storages;
   private final ReplicaTakeover takeover;
+  private final ReplicaIntegrity integrity;
   private final CleanupNotes notes;
 
   /** What sources write to at the moment. */
@@ -75,6 +72,7 @@ final class KeptReplicas {
     this.still = new StillDisks(settings.replicas());
     this.storages = storages;
     this.takeover = new ReplicaTakeover(settings.node(), store, storages, files, still);
+    this.integrity = new ReplicaIntegrity(settings, storages, files, still);
     this.notes = store.catalogs().notes();
   }
 
@@ -126,10 +124,10 @@ final class KeptReplicas {
       return;
     }
     // The QEMU and the TPM of an incoming migration have the files open.
-    boolean inUse = isInUse(guest);
+    boolean inUse = integrity.isInUse(guest);
     List<CopiedDisk> intact = new ArrayList<>();
     for (CopiedDisk disk : kept.disks()) {
-      if (inUse || isIntact(guest, whole.get(), disk)) {
+      if (inUse || integrity.isIntact(guest, whole.get(), disk)) {
         intact.add(disk);
       } else {
         log.warn("VM {}: its replica '{}' is gone or was modified", guest, disk.volume());
@@ -142,24 +140,10 @@ final class KeptReplicas {
     }
   }
 
-  private boolean isInUse(VmId guest) throws IOException {
-    return QemuProcess.find(new RunFiles(settings.run().toString()), guest).isPresent();
-  }
-
-  private boolean isIntact(VmId guest, Point whole, CopiedDisk disk) throws IOException {
-    VolumeId volume = disk.volume();
-    if (!files.isAvailable(disk)) {
-      return storages.config().storage(volume.storage()).isPresent(); // disabled, not lost
-    }
-    Path path = storages.path(volume);
-    return !(StillDisks.isAble(path) && still.isModified(guest, whole, volume, path))
-        && storages.find(volume).filter(found -> found.size().bytes() >= disk.bytes()).isPresent();
-  }
-
   /** Acts on what other nodes noted while this one may have been offline. */
   private void followNotes(VmId guest) throws IOException, InterruptedException {
     NodeName node = settings.node();
-    if (!notes.exist(node, guest) || isInUse(guest)) {
+    if (!notes.exist(node, guest) || integrity.isInUse(guest)) {
       return;
     }
     if (notes.isObsolete(node, guest)) {
@@ -378,7 +362,7 @@ final class KeptReplicas {
       if (!closed) {
         return;
       }
-      keepIfDiverged(guest, kept);
+      takeover.keepIfDiverged(guest, kept);
       kept = kept.with(kept.replica().step(Input.COMPLETE, Optional.empty()));
       holdings.write(guest, kept);
     }
@@ -388,27 +372,9 @@ final class KeptReplicas {
       for (VolumeId volume : volumes(kept.arriving())) {
         storages.deleteForeignReplicationSnapshots(volume);
       }
-      noteFiles(guest, replica.whole().orElseThrow(), kept.arriving());
+      integrity.noteFiles(guest, replica.whole().orElseThrow(), kept.arriving());
       holdings.write(guest, new Holding(kept.job(), replica, kept.arriving(), List.of()));
       losses.remove(guest);
-    }
-  }
-
-  /** A replica that is newer than the point from which its guest went on is never overwritten. */
-  private void keepIfDiverged(VmId guest, Holding kept) throws IOException {
-    NodeName node = settings.node();
-    Optional<ReplicaCatalog> catalog = store.catalogs().read(guest);
-    Optional<Point> whole = kept.replica().whole();
-    if (catalog.isEmpty() || whole.isEmpty()) {
-      return;
-    }
-    String id = catalog.get().listedId(node, whole.get().id(), whole.get().seconds());
-    if (catalog.get().point(node, id).filter(RecoveryPoint::diverged).isPresent()) {
-      for (VolumeId volume : volumes(kept.disks())) {
-        if (!volume.isBase()) {
-          files.keepAsConflict(volume, "VM " + guest + " failed over to an older replica");
-        }
-      }
     }
   }
 
@@ -416,7 +382,7 @@ final class KeptReplicas {
   void remove(VmId guest) throws IOException, InterruptedException {
     ReentrantLock turn = turn(guest);
     try {
-      if (isInUse(guest)) {
+      if (integrity.isInUse(guest)) {
         throw new Refused("VM " + guest + " is migrating to its replica: try again afterwards");
       }
       if (store.read(guest).isEmpty()) {
@@ -495,19 +461,10 @@ final class KeptReplicas {
         return false;
       }
       holdings.write(guest, as);
-      noteFiles(guest, as.replica().whole().orElseThrow(), as.disks());
+      integrity.noteFiles(guest, as.replica().whole().orElseThrow(), as.disks());
       return true;
     } finally {
       turn.unlock();
-    }
-  }
-
-  /** Remembers the files' modification times, by which later writes to them are noticed. */
-  private void noteFiles(VmId guest, Point point, List<CopiedDisk> disks) throws IOException {
-    for (VolumeId volume : volumes(disks)) {
-      if (StillDisks.isAble(storages.path(volume))) {
-        still.note(guest, point, volume, storages.path(volume));
-      }
     }
   }
 

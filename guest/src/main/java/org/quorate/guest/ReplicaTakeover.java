@@ -208,4 +208,21 @@ record ReplicaTakeover(
       }
     }
   }
+
+  /** A replica that is newer than the point from which its guest went on is never overwritten. */
+  void keepIfDiverged(VmId guest, Holding kept) throws IOException {
+    Optional<ReplicaCatalog> catalog = store.catalogs().read(guest);
+    Optional<Point> whole = kept.replica().whole();
+    if (catalog.isEmpty() || whole.isEmpty()) {
+      return;
+    }
+    String id = catalog.get().listedId(node, whole.get().id(), whole.get().seconds());
+    if (catalog.get().point(node, id).filter(RecoveryPoint::diverged).isPresent()) {
+      for (VolumeId volume : kept.disks().stream().map(CopiedDisk::volume).toList()) {
+        if (!volume.isBase()) {
+          files.keepAsConflict(volume, "VM " + guest + " failed over to an older replica");
+        }
+      }
+    }
+  }
 }
