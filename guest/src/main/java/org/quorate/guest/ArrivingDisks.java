@@ -115,7 +115,7 @@ final class ArrivingDisks {
                 + "' is on node '"
                 + at.settings().node()
                 + "' too: mark the storage shared if both see the same, or remove it there with"
-                + " 'pvesm free'");
+                + " 'pvesm free --force 1'");
       }
       taken.add(end);
       disks.add(new Disk(key, named(to, vmid, way, format), end));

@@ -72,7 +72,7 @@ final class KeptReplicas {
     this.still = new StillDisks(settings.replicas());
     this.storages = storages;
     this.takeover = new ReplicaTakeover(settings.node(), store, storages, files, still);
-    this.integrity = new ReplicaIntegrity(settings, storages, files, still);
+    this.integrity = new ReplicaIntegrity(settings, store, storages, files, still);
     this.notes = store.catalogs().notes();
   }
 
@@ -93,7 +93,7 @@ final class KeptReplicas {
     if (turn.tryLock()) { // else it is being written or checked right now
       try {
         followNotes(guest);
-        verify(guest);
+        var lost = verify(guest);
       } finally {
         turn.unlock();
       }
@@ -116,12 +116,12 @@ final class KeptReplicas {
     return kept;
   }
 
-  /** Forgets the disks that were removed, shortened or written to behind its back. */
-  private void verify(VmId guest) throws IOException, InterruptedException {
+  /** Forgets the disks that were removed, shortened or written to, and returns them. */
+  private List<VolumeId> verify(VmId guest) throws IOException, InterruptedException {
     Holding kept = holdings.read(guest);
     Optional<Point> whole = kept.replica().whole();
     if (whole.isEmpty() || kept.replica().phase() == Phase.COMPLETE) {
-      return;
+      return List.of();
     }
     // The QEMU and the TPM of an incoming migration have the files open.
     boolean inUse = integrity.isInUse(guest);
@@ -138,6 +138,7 @@ final class KeptReplicas {
       Holding now = holdings.read(guest);
       holdings.write(guest, new Holding(now.job(), now.replica(), intact, List.of()));
     }
+    return volumes(kept.disks().stream().filter(disk -> !intact.contains(disk)).toList());
   }
 
   /** Acts on what other nodes noted while this one may have been offline. */
@@ -426,7 +427,8 @@ final class KeptReplicas {
       }
       Optional<VmConfig> config = store.read(guest);
       if (config.isEmpty()) {
-        verify(guest); // a disk that is allocated next may get the name of one that is gone
+        var lost =
+            verify(guest); // a disk that is allocated next may get the name of one that is gone
         return;
       }
       if (holdings.read(guest).replica().phase() == Phase.COMPLETE) {
@@ -434,11 +436,16 @@ final class KeptReplicas {
       } else {
         drop(guest);
       }
-      Holding kept = holdings.read(guest);
-      if (kept.replica().whole().isPresent()) {
-        takeover.takeOver(guest, config.get(), kept, kept.replica().whole().get());
+      if (!MigrationSource.hasLocked(config.get())) { // else it was checked a moment ago
+        for (VolumeId damaged : verify(guest)) {
+          files.keepAsConflict(damaged, "it was modified after the last sync");
+        }
       }
-      holdings.remove(guest);
+      Holding kept = holdings.read(guest);
+      Optional<Point> whole = kept.replica().whole();
+      if (whole.isEmpty() || takeover.takeOver(guest, config.get(), kept, whole.get())) {
+        holdings.remove(guest);
+      }
     } finally {
       turn.unlock();
     }

@@ -214,6 +214,9 @@ final class ReplicaSource {
 
   /** Opens the disks, and has the other node make room and listen. */
   private void open() throws IOException, InterruptedException {
+    if (at.replicas().has(vmid)) {
+      throw new Refused(IncompleteFailover.advice(vmid));
+    }
     ReplicatedDisks wanted = ReplicatedDisks.of(at, at.config(vmid), wish.target());
     if (!wish.migrating() && !wanted.obstacles().isEmpty()) {
       throw new Refused(wanted.obstacles().getFirst());

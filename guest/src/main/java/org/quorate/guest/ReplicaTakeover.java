@@ -3,9 +3,11 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
@@ -41,8 +43,11 @@ record ReplicaTakeover(
    * Turns a replica into the disks of its guest, which is this node's now. Copies of other disks or
    * of another guest are moved out of the way, so that the guest never starts from them. It can be
    * repeated until the caller has removed the replica's record.
+   *
+   * @return false if the guest cannot start here for lack of a disk. The replica then stays one,
+   *     and the disks on the failed node keep their names
    */
-  void takeOver(VmId guest, VmConfig config, Holding kept, Point whole)
+  boolean takeOver(VmId guest, VmConfig config, Holding kept, Point whole)
       throws IOException, InterruptedException {
     ReplicaCatalogs catalogs = store.catalogs();
     LocalDisks disks = catalogs.lookup().disks(config.text());
@@ -56,18 +61,28 @@ record ReplicaTakeover(
     boolean arrived = !catalog.owner().equals(Optional.of(node));
     for (CopiedDisk disk : kept.disks()) {
       String volume = disk.volume().toString();
-      if (sameGuest && disks.disk(volume).isEmpty()) {
-        // It may have been moved or reassigned, and this may be its only copy now.
-        keepRemoved(guest, disk.volume());
-      } else if (!sameGuest || listed.filter(point -> !catalog.holds(point, volume)).isPresent()) {
+      boolean replaced =
+          disks.disk(volume).isPresent()
+              && listed.filter(point -> !catalog.holds(point, volume)).isPresent();
+      if (!sameGuest || replaced) {
         files.keepAsConflict(disk.volume(), "it is not a copy of VM " + guest + "'s current disk");
-      } else if (listed.isPresent() && arrived) {
-        String identity = Objects.requireNonNull(catalog.disks().get(volume), volume);
-        trackChanges(guest, kept.job(), whole, identity, disk);
       }
     }
     if (!sameGuest) {
-      return;
+      return true;
+    }
+    if (!migrated && arrived && lacksDisk(guest, disks, listed)) {
+      return false;
+    }
+    for (CopiedDisk disk : kept.disks()) {
+      String volume = disk.volume().toString();
+      if (disks.disk(volume).isEmpty()) {
+        // It may have been moved or reassigned, and this may be its only copy now.
+        keepRemoved(guest, disk.volume());
+      } else if (arrived && listed.filter(point -> catalog.holds(point, volume)).isPresent()) {
+        String identity = Objects.requireNonNull(catalog.disks().get(volume), volume);
+        trackChanges(guest, kept.job(), whole, identity, disk);
+      }
     }
     log.info("VM {} continues here from its recovery point {}", guest, whole.seconds());
     if (!migrated) {
@@ -83,6 +98,27 @@ record ReplicaTakeover(
     var unused =
         catalogs.change(
             guest, now -> now.resumedFrom(node, sequence, whole.seconds()).ownedBy(node));
+    return true;
+  }
+
+  /** Whether a drive's volume is missing here; the catalog then says so, too. */
+  private boolean lacksDisk(VmId guest, LocalDisks disks, Optional<RecoveryPoint> listed)
+      throws IOException {
+    Set<String> present = new HashSet<>();
+    boolean lacks = false;
+    for (LocalDisks.Disk disk : disks.disks()) {
+      if (exists(disk.volume())) {
+        present.add(disk.volume());
+      } else if (disk.use() == LocalDisks.Use.DRIVE) {
+        log.warn("VM {} cannot start from its replica here: {} is missing", guest, disk.key());
+        lacks = true;
+      }
+    }
+    if (lacks && listed.isPresent()) {
+      Optional<String> id = listed.map(RecoveryPoint::id);
+      var unused = store.catalogs().change(guest, now -> now.reported(node, id, present));
+    }
+    return lacks;
   }
 
   private void keepRemoved(VmId guest, VolumeId volume) throws IOException {

@@ -19,6 +19,10 @@ record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster
       if (at.process(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down before moving it");
       }
+      if (at.replicas().has(vmid)) { // taking the lock could not make it the guest's disks
+        new IncompleteFailover(at).handOver(vmid, target, progress);
+        return;
+      }
       if (terms.localDisks()) {
         conditions.requireCopiedDisks(vmid, config, target, terms.storages());
       } else {

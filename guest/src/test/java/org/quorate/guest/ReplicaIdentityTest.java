@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.replication.Point;
 import org.quorate.model.NodeName;
@@ -284,6 +287,34 @@ class ReplicaIdentityTest extends ReplicaScenario {
 
     holds(file(NODE3, DISK), "-P 8 0 64k");
     assertThat(files(NODE3)).containsExactly(DISK);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aGuestGoesOnToAnotherReplicaIfTheFirstIsGoneOrModified(boolean gone) throws Exception {
+    Files.writeString(
+        dir.resolve("pve/replication.cfg"),
+        "\nlocal: 100-1\n\ttarget node3\n",
+        StandardOpenOption.APPEND);
+    replicated();
+    sync(source, 1, NODE3);
+    if (gone) {
+      Files.delete(file(NODE2, DISK));
+    } else {
+      fill(file(NODE2, DISK), "-P 9 0 64k");
+    }
+    giveToNode2();
+
+    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+        .hasMessageContaining("does not exist");
+    source.replication().cleanUp();
+    assertThat(files(NODE1)).as("the failed node keeps its disk").containsExactly(DISK);
+    destination.handOver(VM, NODE3, false, progress);
+
+    guests(NODE3).start(VM, false, Progress.SILENT);
+    guests(NODE3).stop(VM, false, Progress.SILENT);
+    holds(file(NODE3, DISK), "-P 1 0 1M");
+    guests(NODE3).destroy(VM, false, false, progress);
   }
 
   private void sync(Guests from, int job, NodeName to) throws Exception {

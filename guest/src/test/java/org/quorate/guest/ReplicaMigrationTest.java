@@ -168,6 +168,19 @@ class ReplicaMigrationTest extends ReplicaScenario {
   }
 
   @Test
+  void aTpmLeavesNoConflictCopyBehindALiveMigration() throws Exception {
+    set(source, "scsi0", QCOW2);
+    set(source, "tpmstate0", "own:1,version=v2.0");
+    source.start(VM, false, Progress.SILENT);
+
+    migrate(source, NODE2, TERMS);
+    copy(destination, NODE1);
+    migrate(destination, NODE1, TERMS);
+
+    assertThat(files(NODE1)).hasSize(2).isEqualTo(files(NODE2));
+  }
+
+  @Test
   void aGuestMigratesToItsJobsTargetBeforeTheFirstSync() throws Exception {
     set(source, "scsi0", QCOW2);
     source.start(VM, false, Progress.SILENT);

@@ -40,6 +40,9 @@ public final class GuestReplicator implements Replicator {
   public void remove(ReplicationJob job, Progress progress)
       throws IOException, InterruptedException {
     replication.remove(job.guest(), job.target());
-    progress.line("the copies on node '" + job.target() + "' are removed");
+    progress.line(
+        "removed the replica on node '"
+            + job.target()
+            + "', except base images that linked clones need");
   }
 }

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +51,9 @@ public final class ReplicationJobs {
 
   /** They share the node's disks and its network. */
   private static final int AT_ONCE = 3;
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
   private static final int MAX_LOG_BYTES = 1 << 20;
 
@@ -240,7 +245,10 @@ public final class ReplicationJobs {
   }
 
   private static String subject(Section job, Optional<ReplicaCatalog> catalog) {
-    return catalog.map(ReplicaCatalog::identity).orElse("") + " " + job.get("target").orElse("");
+    return catalog.map(ReplicaCatalog::identity).orElse("")
+        + " "
+        + job.get("target").orElse("")
+        + job.get("remove_job").map(how -> " " + how).orElse("");
   }
 
   /** Changes a job's state, which starts anew if it was about another guest or target. */
@@ -397,7 +405,7 @@ public final class ReplicationJobs {
       bytes += text.length();
       if (bytes < MAX_LOG_BYTES) {
         LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
-        log.println(now.withNano(0).toString().replace('T', ' ') + " " + text);
+        log.println(TIME.format(now) + " " + text);
         log.flush();
       }
     }

@@ -92,6 +92,7 @@ final class ContentMethods implements MethodSet {
             "Remove a volume.",
             Parameters.builder()
                 .optional("delay", Type.integer(1, 30), "Wait so many seconds for the task")
+                .optional("force", Type.BOOLEAN, "Also a stale copy of another node's local disk")
                 .build(),
             Permission.anyUser(),
             this::delete));
@@ -266,24 +267,24 @@ final class ContentMethods implements MethodSet {
       call.require("/storage/" + volume.storage(), "Datastore.Allocate");
     }
     boolean file = DirectoryLayout.content(volume).isPresent();
-    if (!file) {
+    if (!file && !storages.definition(volume.storage()).holdsVolumes()) {
       storages.requireImages(volume.storage());
     }
     if (!isThere(volume, file)) {
       throw ApiException.failed("volume '" + volume + "' does not exist");
     }
-    uses.user(volume)
-        .ifPresent(
-            vmid -> {
-              throw ApiException.failed(
-                  "'"
-                      + volume
-                      + "' is a disk of VM "
-                      + vmid
-                      + ": remove it there, with 'qm disk unlink "
-                      + vmid
-                      + " --idlist DISK --force'");
-            });
+    Optional<VmId> user = uses.user(volume);
+    if (user.isPresent() && (file || !storages.usage().of(volume).isEmpty())) {
+      throw ApiException.failed(
+          "'%s' is a disk of VM %s: remove it there, with 'qm disk unlink %s --idlist DISK --force'"
+              .formatted(volume, user.get(), user.get()));
+    }
+    if (user.isPresent() && !call.flag("force", false)) {
+      throw ApiException.failed(
+          ("'%s' is a disk of VM %s on another node. If this is its replica, use 'pvesr delete'."
+                  + " If it is a stale copy, and the nodes do not share this storage, add --force 1")
+              .formatted(volume, user.get()));
+    }
     if (!file) {
       storages.requireFreeable(volume);
     }

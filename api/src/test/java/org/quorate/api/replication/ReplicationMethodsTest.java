@@ -253,6 +253,8 @@ class ReplicationMethodsTest {
   void aJobThatIsDeletedTakesItsCopiesAlong() throws Exception {
     create("100-0", "node2");
     create("101-0", "node3");
+    failure = Optional.of("a job that fails is removed without waiting for its retry");
+    runDue();
     call(Verb.DELETE, JOBS + "/100-0", Map.of());
     call(Verb.DELETE, JOBS + "/101-0", Map.of("keep", "1"));
     runDue();

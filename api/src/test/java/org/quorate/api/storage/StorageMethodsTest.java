@@ -126,7 +126,7 @@ class StorageMethodsTest {
   }
 
   @Test
-  void aDiskIsMadeLookedAtAndRemovedUnlessItIsAGuests() {
+  void aDiskIsMadeLookedAtAndRemovedUnlessItIsAGuests() throws IOException {
     String body = "vmid=101&filename=vm-101-data.raw&size=4M";
     assertThat(client.send("POST", LOCAL + "/content", body).data())
         .isEqualTo("local:101/vm-101-data.raw");
@@ -142,7 +142,15 @@ class StorageMethodsTest {
     await().until(() -> rows(LOCAL + "/content").isEmpty());
     client.send("POST", LOCAL + "/content", "vmid=100&filename=&size=1024");
     assertThat(client.send("DELETE", LOCAL + "/content/100/vm-100-disk-0.raw", null).reason())
-        .contains("is a disk of VM 100");
+        .contains("is a disk of VM 100", "--force 1");
+    String forced = LOCAL + "/content/100/vm-100-disk-0.raw?force=1";
+    Path config =
+        Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server")).resolve("100.conf");
+    Files.writeString(config, "scsi0: local:100/vm-100-disk-0.raw\n");
+    assertThat(client.send("DELETE", forced, null).reason()).contains("qm disk unlink");
+    Files.delete(config);
+    assertThat(client.send("DELETE", forced, null).data()).asString().contains(":imgdel:100:");
+    await().until(() -> rows(LOCAL + "/content").isEmpty());
   }
 
   @Test

@@ -9,23 +9,33 @@ import org.quorate.cli.schema.TaskFollower;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Commands on one volume, whose name begins with its storage's. */
 final class VolumeCommands {
   private VolumeCommands() {}
 
   static CommandSpec free(Session session) {
-    return command(
-        "free",
-        "Remove a volume.",
-        parsed ->
-            TaskFollower.show(
-                session,
-                session
-                    .calls()
-                    .call(
-                        Verb.DELETE, url(session, parsed.matchedPositionalValue(0, "")), Map.of())),
-        "pvesm free local:100/vm-100-disk-1.raw");
+    CommandSpec spec =
+        command(
+            "free",
+            "Remove a volume.",
+            parsed -> {
+              String url = url(session, parsed.matchedPositionalValue(0, ""));
+              String force = parsed.matchedOptionValue("--force", "");
+              Map<String, String> options = force.isEmpty() ? Map.of() : Map.of("force", force);
+              return TaskFollower.show(session, session.calls().call(Verb.DELETE, url, options));
+            },
+            "pvesm free local:100/vm-100-disk-1.raw");
+    spec.addOption(
+        OptionSpec.builder("--force", "-force")
+            .type(String.class)
+            .arity("0..1")
+            .fallbackValue("1")
+            .paramLabel("<boolean>")
+            .description("Also a stale copy of another node's local disk")
+            .build());
+    return spec;
   }
 
   static CommandSpec path(Session session) {
