@@ -19,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Dispatcher;
@@ -48,7 +47,7 @@ final class Daemon implements OtherNodes, InstantSource {
   static final int ANSWER_FAILED = 596;
 
   /** Threads that have no checkpoint ahead get this long to end before the next daemon starts. */
-  private static final Duration DRAIN_LIMIT = Duration.ofSeconds(30);
+  static final Duration DRAIN_LIMIT = Duration.ofSeconds(30);
 
   private static final ThreadGroup ALL_DAEMONS = new ThreadGroup("daemons");
 
@@ -243,23 +242,24 @@ final class Daemon implements OtherNodes, InstantSource {
     }
   }
 
-  /** Waits until no thread of this daemon works any more. */
-  void drain() throws InterruptedException {
-    long end = System.nanoTime() + DRAIN_LIMIT.toNanos();
-    while (isWorking() && System.nanoTime() < end) {
-      Thread.sleep(2);
+  /** Waits until no thread of this daemon works any more, or the limit has passed. */
+  void drain(Duration limit) throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    for (long pauseMs = 2; isWorking() && System.nanoTime() < end; pauseMs++) {
+      Thread.sleep(pauseMs);
     }
   }
 
-  boolean isWorking() {
+  private boolean isWorking() {
     Thread[] all = new Thread[threads.activeCount() + 8];
     return Arrays.stream(all, 0, threads.enumerate(all))
-        .anyMatch(one -> !stopped.contains(one) && !isWaiting(one));
+        .anyMatch(one -> !stopped.contains(one) && !isIdle(one));
   }
 
-  /** Whether it is an idle thread of a pool, or waits for the result of another thread. */
-  private static boolean isWaiting(Thread thread) {
-    return Stream.of(thread.getStackTrace())
-        .anyMatch(at -> at.getMethodName().matches("getTask|awaitDone"));
+  /** Whether it is an idle thread of a pool, or may be waiting for a thread that was stopped. */
+  private boolean isIdle(Thread thread) {
+    String stack = Arrays.toString(thread.getStackTrace());
+    boolean runsProgram = stack.contains(".Programs.");
+    return stack.contains(".getTask(") || isDead() && stack.contains(".awaitDone(") && !runsProgram;
   }
 }

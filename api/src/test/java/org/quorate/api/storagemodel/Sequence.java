@@ -226,12 +226,13 @@ final class Sequence {
 
   /** Waits until the cluster is in one of the legal states, which becomes the model. */
   private void settle(List<Model> legal, Duration limit) throws IOException, InterruptedException {
+    // A target applies a sync in the background, and an open volume would get in its way.
+    for (String node : cluster.nodesOn()) {
+      cluster.daemon(node).drain(Host.LIMIT);
+    }
     long end = System.nanoTime() + limit.toNanos();
-    long hangsAt = end + Host.LIMIT.toNanos();
     for (long pauseMs = 20; true; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE.toMillis())) {
-      // A target applies a sync in the background; on a slow host that may outlast the limit.
-      boolean working = cluster.nodesOn().stream().map(cluster::daemon).anyMatch(Daemon::isWorking);
-      boolean lastTry = System.nanoTime() > (working ? hangsAt : end);
+      boolean lastTry = System.nanoTime() > end;
       cluster.maintain();
       seen = Observation.of(cluster);
       List<Invariant.Violation> violations = new ArrayList<>();

@@ -234,7 +234,7 @@ final class TestCluster implements AutoCloseable {
   /** Does what systemd does for a daemon that was killed. */
   synchronized void restartIfKilled(String node) throws IOException, InterruptedException {
     if (isOn(node) && daemon(node).isDead()) {
-      daemon(node).drain();
+      daemon(node).drain(Daemon.DRAIN_LIMIT);
       startDaemon(node);
     }
   }
@@ -242,7 +242,7 @@ final class TestCluster implements AutoCloseable {
   void powerOff(String node) throws IOException, InterruptedException {
     poweredOff.add(node);
     daemon(node).kill();
-    daemon(node).drain();
+    daemon(node).drain(Daemon.DRAIN_LIMIT);
     String run = runDirectory(node) + "/";
     for (Path file : Host.list(runDirectory(node).resolve("qemu-server"))) {
       Path pidFile = Files.isDirectory(file) ? file.resolve("pid") : file;
