@@ -45,6 +45,7 @@ final class GuestRemoval {
       first.run();
       // Without quorum the file could not be removed: better known before the disks are gone.
       at.store().write(vmid, config);
+      new StrandedDisks(at).release(vmid, volumes);
       for (VolumeId volume : volumes) {
         try {
           at.storages().freeWithGuest(volume, vmid);

@@ -93,7 +93,7 @@ final class KeptReplicas {
     if (turn.tryLock()) { // else it is being written or checked right now
       try {
         followNotes(guest);
-        var lost = verify(guest);
+        verify(guest);
       } finally {
         turn.unlock();
       }
@@ -116,12 +116,18 @@ final class KeptReplicas {
     return kept;
   }
 
-  /** Forgets the disks that were removed, shortened or written to, and returns them. */
-  private List<VolumeId> verify(VmId guest) throws IOException, InterruptedException {
+  /**
+   * Forgets the disks that were removed, shortened or written to. Those that still exist become
+   * conflict copies, so that the guest cannot start from them.
+   */
+  private void verify(VmId guest) throws IOException, InterruptedException {
     Holding kept = holdings.read(guest);
     Optional<Point> whole = kept.replica().whole();
     if (whole.isEmpty() || kept.replica().phase() == Phase.COMPLETE) {
-      return List.of();
+      return;
+    }
+    if (store.read(guest).filter(MigrationSource::hasLocked).isPresent()) {
+      return; // it was checked a moment ago, and the guest may have written to it since
     }
     // The QEMU and the TPM of an incoming migration have the files open.
     boolean inUse = integrity.isInUse(guest);
@@ -135,10 +141,22 @@ final class KeptReplicas {
     }
     if (intact.size() < kept.disks().size()) {
       drop(guest);
+      for (CopiedDisk disk : kept.disks()) {
+        if (!intact.contains(disk) && files.isAvailable(disk)) {
+          setAside(guest, disk.volume());
+        }
+      }
       Holding now = holdings.read(guest);
       holdings.write(guest, new Holding(now.job(), now.replica(), intact, List.of()));
     }
-    return volumes(kept.disks().stream().filter(disk -> !intact.contains(disk)).toList());
+  }
+
+  private void setAside(VmId guest, VolumeId modified) throws IOException {
+    try {
+      files.keepAsConflict(modified, "it was modified after the last sync");
+    } catch (InvalidInput inUse) {
+      log.warn("VM {}: '{}' keeps its name: {}", guest, modified, inUse.getMessage());
+    }
   }
 
   /** Acts on what other nodes noted while this one may have been offline. */
@@ -427,8 +445,7 @@ final class KeptReplicas {
       }
       Optional<VmConfig> config = store.read(guest);
       if (config.isEmpty()) {
-        var lost =
-            verify(guest); // a disk that is allocated next may get the name of one that is gone
+        verify(guest); // a disk that is allocated next may get the name of one that is gone
         return;
       }
       if (holdings.read(guest).replica().phase() == Phase.COMPLETE) {
@@ -436,11 +453,7 @@ final class KeptReplicas {
       } else {
         drop(guest);
       }
-      if (!MigrationSource.hasLocked(config.get())) { // else it was checked a moment ago
-        for (VolumeId damaged : verify(guest)) {
-          files.keepAsConflict(damaged, "it was modified after the last sync");
-        }
-      }
+      verify(guest);
       Holding kept = holdings.read(guest);
       Optional<Point> whole = kept.replica().whole();
       if (whole.isEmpty() || takeover.takeOver(guest, config.get(), kept, whole.get())) {

@@ -110,6 +110,7 @@ final class NewDisks implements AutoCloseable {
   void replace(Collection<VolumeId> old) throws IOException, InterruptedException {
     if (!old.isEmpty()) {
       at.store().read(vmid).ifPresent(config -> Protection.requireRemovable(vmid, config, old));
+      new StrandedDisks(at).release(vmid, old);
       replaced.addAll(old);
       note();
     }

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ReplicatedDisks.Disk;
 import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.process.Polling;
@@ -257,7 +258,7 @@ final class ReplicaSource {
       }
       new VolumeChains(at.storages())
           .require(VolumeChains.Operation.REPLICATE, VolumeId.parse(disk.volume()));
-      boolean seen = !disk.key().matches("(efidisk|tpmstate)[0-9]+");
+      boolean seen = !Drive.isFirmwareKey(disk.key());
       String key = disk.use() == LocalDisks.Use.PENDING ? "pending-" + disk.key() : disk.key();
       volume.ifPresent(
           found ->
@@ -317,7 +318,7 @@ final class ReplicaSource {
     } else {
       first.take(this::mark, bitmaps);
     }
-    if (disks.stream().anyMatch(disk -> disk.key().matches("(efidisk|tpmstate)[0-9]+"))) {
+    if (disks.stream().anyMatch(disk -> Drive.isFirmwareKey(disk.key()))) {
       first.identify(); // the program that has only just opened them
     }
     for (DiskSync disk : disks) {

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ConfigStore;
@@ -123,7 +124,7 @@ record ReplicaTakeover(
 
   private void keepRemoved(VmId guest, VolumeId volume) throws IOException {
     try {
-      if (isSeed(volume)) {
+      if (Drive.isSeedVolume(volume)) {
         return; // earlier releases replicated it, and the guest still names it
       }
       files.keepAsConflict(volume, "it left VM " + guest + " after the last sync");
@@ -181,7 +182,8 @@ record ReplicaTakeover(
     VmConfig changed = LostSnapshots.mark(config, disks.snapshots());
     Optional<VolumeId> memory = Hibernation.of(config).filter(saved -> failover);
     if (memory.isPresent()) { // it would corrupt the file systems on these older disks
-      log.warn("VM {} boots anew: its saved memory '{}' is discarded", guest, memory.get());
+      log.warn(
+          "VM {} boots from its disks: its saved memory '{}' is discarded", guest, memory.get());
       changed = changed.without("lock"); // the next start frees it
     }
     for (LocalDisks.Disk disk : disks.disks()) {
@@ -193,10 +195,6 @@ record ReplicaTakeover(
     if (!changed.text().equals(config.text())) {
       store.write(guest, changed);
     }
-  }
-
-  private static boolean isSeed(VolumeId volume) {
-    return volume.name().matches("(.*/)?vm-[0-9]+-cloudinit(\\..*)?");
   }
 
   private boolean exists(String volume) throws IOException {
@@ -227,14 +225,21 @@ record ReplicaTakeover(
       var unused = catalogs.change(guest, now -> now.resumedFrom(node, 0, 0).ownedBy(node));
       return;
     }
+    // A note to all nodes may name a volume that the guest has acquired here since.
+    Set<VolumeId> attached = new HashSet<>();
+    if (abandoned.guest().isEmpty()) {
+      store.read(guest).map(GuestDisks::references).ifPresent(attached::addAll);
+    }
     for (String name : abandoned.volumes()) {
       try {
         VolumeId volume = VolumeId.parse(name);
         boolean replica = kept.disks().stream().anyMatch(disk -> disk.volume().equals(volume));
-        if (replica || storages.definition(volume.storage()).shared()) {
+        if (replica
+            || attached.stream().anyMatch(volume::isSameAs)
+            || storages.definition(volume.storage()).shared()) {
           continue;
         }
-        if (isSeed(volume)) {
+        if (Drive.isSeedVolume(volume)) {
           storages.freeReplaced(volume, guest); // each start generates it
         } else {
           files.keepAsConflict(volume, "VM " + guest + " failed over to another node");

@@ -317,6 +317,41 @@ class ReplicaIdentityTest extends ReplicaScenario {
     guests(NODE3).destroy(VM, false, false, progress);
   }
 
+  @Test
+  void aGuestDoesNotStartFromAReplicaThatWasFoundModifiedBeforeTheFailover() throws Exception {
+    replicated();
+    fill(file(NODE2, DISK), "-P 9 0 64k");
+    assertThat(bases(destination)).isEmpty();
+    giveToNode2();
+
+    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+        .hasMessageContaining("does not exist");
+    holds(conflictCopy(NODE2), "-P 9 0 64k");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDiskThatStayedOnTheFailedNodeIsRenamedWhenTheGuestGivesItUp(boolean destroy)
+      throws Exception {
+    Files.delete(dir.resolve("pve/replication.cfg"));
+    set(source, "scsi0", NEW_DISK);
+    fill(file(NODE1, DISK), "-P 7 0 64k");
+    delete(source, "scsi0");
+    giveToNode2();
+    source.replication().cleanUp();
+    assertThat(files(NODE1)).as("a failback would find it").containsExactly(DISK);
+
+    if (destroy) {
+      destination.destroy(VM, false, false, progress);
+    } else {
+      delete(destination, "unused0");
+    }
+    source.replication().cleanUp();
+
+    assertThat(files(NODE1)).hasSize(1);
+    holds(conflictCopy(NODE1), "-P 7 0 64k");
+  }
+
   private void sync(Guests from, int job, NodeName to) throws Exception {
     assertThat(from.replication().copy(VM, job, to, 0, Optional.empty(), progress)).isPresent();
     var applied = bases(guests(to));

@@ -221,7 +221,20 @@ public record Drive(Bus bus, int index, PropertyString properties) {
 
   /** Whether cloud-init finds its settings there. */
   public boolean isSeed() {
-    return volume().filter(volume -> SEED.matcher(volume.name()).matches()).isPresent();
+    return volume().filter(Drive::isSeedVolume).isPresent();
+  }
+
+  /** Whether the volume has the name of a cloud-init drive. */
+  public static boolean isSeedVolume(VolumeId volume) {
+    return SEED.matcher(volume.name()).matches();
+  }
+
+  /**
+   * Whether the key is that of an EFI disk or a TPM state, which the guest does not see as drives.
+   */
+  public static boolean isFirmwareKey(String key) {
+    Matcher parts = KEY.matcher(key);
+    return parts.matches() && !Bus.valueOf(parts.group(1).toUpperCase(Locale.ROOT)).isGuests();
   }
 
   /** This drive with its disk allocated. */

@@ -28,7 +28,11 @@ public final class CleanupNotes {
 
   private final Path nodes;
 
-  /** The disks that a guest left on a failed node. */
+  /**
+   * The disks that a guest left on a failed node.
+   *
+   * @param guest its identity; empty if the note went to all nodes
+   */
   public record Abandoned(String guest, List<String> volumes) {}
 
   CleanupNotes(Path nodes) {
@@ -64,9 +68,12 @@ public final class CleanupNotes {
 
   /** The nodes that have yet to remove a replica of a destroyed guest with this id. */
   public List<NodeName> withObsoleteReplica(VmId vmid) throws IOException {
+    return allNodes().stream().filter(node -> isObsolete(node, vmid)).toList();
+  }
+
+  private List<NodeName> allNodes() throws IOException {
     try (Stream<Path> all = Files.list(nodes)) {
       return all.flatMap(node -> NodeName.of(String.valueOf(node.getFileName())).stream())
-          .filter(node -> isObsolete(node, vmid))
           .sorted()
           .toList();
     }
@@ -76,11 +83,26 @@ public final class CleanupNotes {
     Files.deleteIfExists(file(node, OBSOLETE, vmid));
   }
 
+  /** Adds to a note that the node has not read yet. */
   public void markAbandoned(NodeName node, VmId vmid, Abandoned disks) throws IOException {
     if (Files.isDirectory(nodes.resolve(node.value()))) {
-      List<String> lines = new ArrayList<>(List.of(disks.guest()));
-      lines.addAll(disks.volumes());
+      Abandoned earlier = abandoned(node, vmid).orElse(disks);
+      List<String> lines = new ArrayList<>();
+      lines.add(disks.guest().isEmpty() ? earlier.guest() : disks.guest());
+      Stream.of(earlier, disks)
+          .flatMap(one -> one.volumes().stream())
+          .distinct()
+          .forEach(lines::add);
       ReplicaCatalogs.replace(file(node, ABANDONED, vmid), String.join("\n", lines) + "\n");
+    }
+  }
+
+  /** Tells all nodes but the guest's own that it no longer names these volumes. */
+  public void markStranded(NodeName owner, VmId vmid, List<String> volumes) throws IOException {
+    for (NodeName node : allNodes()) {
+      if (!node.equals(owner)) {
+        markAbandoned(node, vmid, new Abandoned("", volumes));
+      }
     }
   }
 

@@ -1,7 +1,6 @@
 package org.quorate.guest.replication.files;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -9,6 +8,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.replication.Point;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -54,8 +54,7 @@ public final class StillDisks {
     if (lines.size() > MAX_LINES) {
       lines.removeFirst();
     }
-    Files.createDirectories(directory);
-    Files.write(file(guest), lines, StandardCharsets.UTF_8);
+    DurableFile.write(directory, guest + ENDING, String.join("\n", lines) + "\n");
   }
 
   /** Whether the disk is as it was then. */

@@ -1,0 +1,44 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/**
+ * Local volumes that a guest names but its node does not have: a failover without a replica leaves
+ * unused disks and saved memory on the failed node. They are usable again after a failback.
+ */
+record StrandedDisks(Workplace at) {
+  /**
+   * Call before the guest stops naming these volumes. Nothing records which node has a missing one,
+   * so all are told to rename it; otherwise a later guest with this id could attach it.
+   */
+  void release(VmId vmid, Collection<VolumeId> volumes) throws IOException {
+    List<String> stranded = new ArrayList<>();
+    for (VolumeId volume : volumes) {
+      if (isStranded(volume)) {
+        stranded.add(volume.own().toString());
+      }
+    }
+    if (!stranded.isEmpty()) {
+      at.store().catalogs().notes().markStranded(at.settings().node(), vmid, stranded);
+    }
+  }
+
+  private boolean isStranded(VolumeId volume) throws IOException {
+    if (at.storages().config().storage(volume.storage()).filter(one -> !one.shared()).isEmpty()) {
+      return false;
+    }
+    try {
+      return at.storages().find(volume).isEmpty();
+    } catch (InvalidInput notOnThisNode) {
+      return true;
+    } catch (IOException damaged) { // it exists, and must remain removable
+      return false;
+    }
+  }
+}
