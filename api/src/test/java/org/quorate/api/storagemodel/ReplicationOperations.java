@@ -56,9 +56,15 @@ final class ReplicationOperations {
     return job(c)
         .filter(
             job ->
-                c.cluster().isOn(job.target()) && !c.seen().replicatedDisks(c.file()).isEmpty()
+                c.cluster().isOn(job.target()) && isReplicable(c)
                     || !c.command().chance("pointless", 85))
         .map(job -> sync(c, job));
+  }
+
+  /** Thick LVM takes no replicas. */
+  private static boolean isReplicable(Context c) {
+    return !c.seen().replicatedDisks(c.file()).isEmpty()
+        && !(c.cluster().kind() == StorageKind.LVM && c.file().uses(Storage.TANK));
   }
 
   private static Plan sync(Context c, Observation.Job job) {
@@ -84,10 +90,7 @@ final class ReplicationOperations {
           }
         };
     Map<String, Volume> disks = c.seen().replicatedDisks(c.file());
-    boolean supported =
-        !disks.isEmpty()
-            && !c.file().uses(Storage.BOTH)
-            && !(c.cluster().kind() == StorageKind.LVM && c.file().uses(Storage.TANK));
+    boolean supported = isReplicable(c) && !c.file().uses(Storage.BOTH);
     Storage written = disks.values().stream().map(Volume::storage).findFirst().orElse(Storage.POND);
     return new Plan(node, "pvesr schedule-now " + job.id(), action)
         .onAttempt(c.change(guest -> guest.replicas.clear()))
