@@ -49,6 +49,7 @@ final class Daemon implements OtherNodes, InstantSource {
   /** Threads that have no checkpoint ahead get this long to end before the next daemon starts. */
   static final Duration DRAIN_LIMIT = Duration.ofSeconds(30);
 
+  private static final long MAX_PAUSE_MS = 200;
   private static final ThreadGroup ALL_DAEMONS = new ThreadGroup("daemons");
 
   /** A killed daemon is restarted when the command ends, or when its peers keep calling it. */
@@ -245,7 +246,8 @@ final class Daemon implements OtherNodes, InstantSource {
   /** Waits until no thread of this daemon works any more, or the limit has passed. */
   void drain(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
-    for (long pauseMs = 2; isWorking() && System.nanoTime() < end; pauseMs++) {
+    for (long pauseMs = 2; isWorking() && System.nanoTime() < end; pauseMs *= 2) {
+      pauseMs = Math.min(pauseMs, MAX_PAUSE_MS);
       Thread.sleep(pauseMs);
     }
   }

@@ -1,6 +1,7 @@
 package org.quorate.storage.node;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -38,9 +40,9 @@ import org.quorate.storage.usage.Reference;
 import org.quorate.storage.usage.VolumeUsage;
 
 /**
- * The storages as this node sees them. storage.cfg is read anew at every call, so that a change
- * made on any node counts at once. Throws {@link InvalidInput} when a storage is unknown, disabled,
- * not for this node or of a type that cannot be used.
+ * The storages as this node sees them. storage.cfg is read at every call, so that a change made on
+ * any node counts at once. Throws {@link InvalidInput} when a storage is unknown, disabled, not for
+ * this node or of a type that cannot be used.
  *
  * <p>Every method that frees or renames a volume passes {@link #refusal}.
  */
@@ -52,6 +54,11 @@ public final class Storages {
   private final NodeName node;
   private final Path locks;
   private final Mounts mounts;
+
+  /** One operation asks for the configuration hundreds of times; it is parsed when it differs. */
+  private volatile @Nullable Parsed parsed;
+
+  private record Parsed(ByteBuffer bytes, StorageConfig config) {}
 
   /**
    * @param storageCfg normally {@code /etc/pve/storage.cfg}; may be absent
@@ -69,7 +76,13 @@ public final class Storages {
   /** What storage.cfg says now. */
   public StorageConfig config() throws IOException {
     try {
-      return StorageConfig.parse(FileText.of(Files.readAllBytes(storageCfg)));
+      ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(storageCfg));
+      Parsed last = parsed;
+      if (last == null || !last.bytes().equals(bytes)) {
+        last = new Parsed(bytes, StorageConfig.parse(FileText.of(bytes.array())));
+        parsed = last;
+      }
+      return last.config();
     } catch (NoSuchFileException absent) {
       return StorageConfig.absent();
     }
