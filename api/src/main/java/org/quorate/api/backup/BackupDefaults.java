@@ -25,7 +25,7 @@ public record BackupDefaults(Map<String, String> options, List<String> warnings)
   private static final Set<String> NOT_DEFAULTS =
       Set.of("all", "dumpdir", "exclude", "node", "pool", "stdout", "vmid");
 
-  /** Reads the defaults anew for each backup. */
+  /** Reads the defaults again for each backup. */
   @FunctionalInterface
   public interface Source {
     BackupDefaults read() throws IOException;

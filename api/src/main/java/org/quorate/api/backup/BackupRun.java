@@ -133,7 +133,7 @@ public final class BackupRun {
   private void save(BackupWish wish, VmId vmid, TaskLog log)
       throws IOException, InterruptedException {
     Progress progress = new VzdumpProgress(log);
-    DirectoryFiles files = target(wish); // before a guest is shut down in vain
+    DirectoryFiles files = target(wish); // checked before a guest is shut down
     boolean down = wish.stopped() && guests.running(vmid);
     if (down && ha.isSteered(vmid)) {
       log.warn("VM " + vmid + " is kept running by HA: it is saved while it runs");

@@ -251,7 +251,7 @@ public final class ReplicationJobs {
         + job.get("remove_job").map(how -> " " + how).orElse("");
   }
 
-  /** Changes a job's state, which starts anew if it was about another guest or target. */
+  /** Changes a job's state, which is reset if it was about another guest or target. */
   private void change(Section job, String subject, UnaryOperator<JobState> change)
       throws IOException {
     synchronized (states) {

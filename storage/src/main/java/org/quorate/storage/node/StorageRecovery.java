@@ -21,7 +21,7 @@ final class StorageRecovery {
   private StorageRecovery() {}
 
   /**
-   * @param storage opens it anew for each attempt
+   * @param storage opens it again for each attempt
    */
   static void start(StorageId id, Whole.Work<Storage> storage) {
     Thread.ofVirtual().name("recover-" + id).start(() -> run(id, storage));

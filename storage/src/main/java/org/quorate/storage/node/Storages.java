@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -44,11 +43,9 @@ import org.quorate.storage.usage.VolumeUsage;
  * any node counts at once. Throws {@link InvalidInput} when a storage is unknown, disabled, not for
  * this node or of a type that cannot be used.
  *
- * <p>Every method that frees or renames a volume passes {@link #refusal}.
+ * <p>Every method that frees or renames a volume passes {@link VolumeGuard}.
  */
 public final class Storages {
-  private static final Predicate<Reference> NO_EXEMPTION = reference -> false;
-
   private final Path storageCfg;
   private final Path etcPve;
   private final NodeName node;
@@ -153,7 +150,7 @@ public final class Storages {
   /** As {@link Storage#grow}. */
   public Volume grow(VolumeId volume, DiskSize size, boolean inUse)
       throws IOException, InterruptedException {
-    requireNoNeed(volume);
+    guard().requireNoNeed(volume);
     new VolumeChains(this).require(VolumeChains.Operation.RESIZE, volume);
     return storage(volume.storage()).grow(volume, size, inUse);
   }
@@ -164,7 +161,7 @@ public final class Storages {
    * @throws InvalidInput when a guest uses it under any name, or its storage is not for disks
    */
   public void free(VolumeId volume) throws IOException {
-    free(volume, NO_EXEMPTION);
+    free(volume, VolumeGuard.NO_EXEMPTION);
   }
 
   /**
@@ -181,7 +178,7 @@ public final class Storages {
   }
 
   private void free(VolumeId volume, Predicate<Reference> exempt) throws IOException {
-    require("free", volume, exempt);
+    guard().require("free", volume, exempt);
     storage(volume.storage()).free(volume);
   }
 
@@ -191,7 +188,7 @@ public final class Storages {
    * @throws InvalidInput with the reason
    */
   public void requireFreeable(VolumeId volume) throws IOException {
-    require("free", volume, NO_EXEMPTION);
+    guard().require("free", volume, VolumeGuard.NO_EXEMPTION);
   }
 
   /**
@@ -202,46 +199,7 @@ public final class Storages {
    * @throws InvalidInput with the reason
    */
   public void requireExclusive(String action, VolumeId volume, VmId guest) throws IOException {
-    require(action, volume, VolumeUsage.literally(guest, volume));
-  }
-
-  /** The owner's configuration gets the new name from the caller; no other reference does. */
-  private void requireRenamable(VolumeId volume) throws IOException {
-    require(
-        "rename",
-        volume,
-        volume.owner().map(owner -> VolumeUsage.literally(owner, volume)).orElse(NO_EXEMPTION));
-  }
-
-  private void require(String action, VolumeId volume, Predicate<Reference> exempt)
-      throws IOException {
-    requireNoNeed(volume);
-    Optional<String> why = refusal(volume, exempt);
-    if (why.isPresent()) {
-      throw new InvalidInput("cannot " + action + " '" + volume + "': " + why.get());
-    }
-  }
-
-  /** Why the volume must keep its name and content; empty when nobody else depends on it. */
-  private Optional<String> refusal(VolumeId volume, Predicate<Reference> exempt)
-      throws IOException {
-    StorageDefinition definition = definition(volume.storage());
-    Storage storage = storage(definition); // mounts it, so that paths can be compared
-    Optional<String> why =
-        definition.holdsVolumes()
-            ? usage()
-                .first(volume, exempt)
-                .map(user -> "it is in use as " + user + "; remove it from that VM first")
-            : Optional.of(noImages(definition.id()));
-    return why.isPresent() && exists(storage, volume) ? why : Optional.empty();
-  }
-
-  private static boolean exists(Storage storage, VolumeId volume) {
-    try {
-      return storage.find(volume).isPresent();
-    } catch (IOException unreadable) {
-      return true;
-    }
+    guard().require(action, volume, VolumeUsage.literally(guest, volume));
   }
 
   /** Who uses which volume, according to the guests' configurations as they are now. */
@@ -280,31 +238,11 @@ public final class Storages {
    * @return a sentence that names them; empty when there are none
    */
   public Optional<String> need(VolumeId volume) throws IOException {
-    List<Volume> clones =
-        volume.isBase() ? storage(volume.storage()).clones(volume) : List.<Volume>of();
-    String guests =
-        clones.stream()
-            .flatMap(clone -> clone.id().owner().stream())
-            .distinct()
-            .sorted()
-            .map(vmid -> "VM " + vmid)
-            .collect(Collectors.joining(", "));
-    return clones.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "'"
-                + volume
-                + "' is needed by linked clones, of "
-                + guests
-                + ": destroy them first, or give them whole disks with 'qm disk move'");
+    return guard().need(volume);
   }
 
-  private void requireNoNeed(VolumeId volume) throws IOException {
-    need(volume)
-        .ifPresent(
-            why -> {
-              throw new InvalidInput(why);
-            });
+  private VolumeGuard guard() {
+    return new VolumeGuard(this);
   }
 
   /** As {@link Storage#snapshots}. */
@@ -330,20 +268,20 @@ public final class Storages {
   /** As {@link Storage#toBase}. */
   public Volume toBase(VolumeId disk) throws IOException {
     if (!disk.isBase()) {
-      requireRenamable(disk);
+      guard().requireRenamable(disk);
     }
     return storage(disk.storage()).toBase(disk);
   }
 
   /** As {@link Storage#toDisk}. */
   public Volume toDisk(VolumeId base) throws IOException {
-    requireRenamable(base);
+    guard().requireRenamable(base);
     return storage(base.storage()).toDisk(base);
   }
 
   /** As {@link Storage#give}. */
   public Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
-    require("reassign", disk, NO_EXEMPTION);
+    guard().require("reassign", disk, VolumeGuard.NO_EXEMPTION);
     new VolumeChains(this).require(VolumeChains.Operation.REASSIGN, disk);
     VolumeUsage named = usage(to::equals);
     return withUnreferencedName(storage(disk.storage()).give(disk, to), to, named);
@@ -361,7 +299,7 @@ public final class Storages {
       throw new InvalidInput("'" + from + "' cannot be called '" + to + "'");
     }
     if (!from.equals(to)) {
-      requireRenamable(from);
+      guard().requireRenamable(from);
     }
     return storage(from.storage()).renamed(from, to);
   }
@@ -475,7 +413,7 @@ public final class Storages {
     }
   }
 
-  private static String noImages(StorageId storage) {
+  static String noImages(StorageId storage) {
     return "storage '" + storage + "' does not hold disks: its content lacks 'images'";
   }
 
@@ -502,11 +440,11 @@ public final class Storages {
     return definition.refusal(node).isPresent() ? Storage.Space.NONE : storage(definition).space();
   }
 
-  private Storage storage(StorageId id) throws IOException {
+  Storage storage(StorageId id) throws IOException {
     return storage(definition(id));
   }
 
-  private Storage storage(StorageDefinition definition) throws IOException {
+  Storage storage(StorageDefinition definition) throws IOException {
     if (NfsStorage.isNeeded(definition)) {
       return new NfsStorage(definition);
     }

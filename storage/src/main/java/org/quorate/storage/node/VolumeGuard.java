@@ -1,0 +1,87 @@
+package org.quorate.storage.node;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.quorate.model.InvalidInput;
+import org.quorate.storage.Storage;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.usage.Reference;
+import org.quorate.storage.usage.VolumeUsage;
+
+/** Refuses to free, rename or overwrite a volume that a guest or a linked clone depends on. */
+record VolumeGuard(Storages storages) {
+  static final Predicate<Reference> NO_EXEMPTION = reference -> false;
+
+  /** The owner's configuration gets the new name from the caller; no other reference does. */
+  void requireRenamable(VolumeId volume) throws IOException {
+    require(
+        "rename",
+        volume,
+        volume.owner().map(owner -> VolumeUsage.literally(owner, volume)).orElse(NO_EXEMPTION));
+  }
+
+  void require(String action, VolumeId volume, Predicate<Reference> exempt) throws IOException {
+    requireNoNeed(volume);
+    Optional<String> why = refusal(volume, exempt);
+    if (why.isPresent()) {
+      throw new InvalidInput("cannot " + action + " '" + volume + "': " + why.get());
+    }
+  }
+
+  /** Why the volume must keep its name and content; empty when nobody else depends on it. */
+  private Optional<String> refusal(VolumeId volume, Predicate<Reference> exempt)
+      throws IOException {
+    StorageDefinition definition = storages.definition(volume.storage());
+    Storage storage = storages.storage(definition); // mounts it, so that paths can be compared
+    Optional<String> why =
+        definition.holdsVolumes()
+            ? storages
+                .usage()
+                .first(volume, exempt)
+                .map(user -> "it is in use as " + user + "; remove it from that VM first")
+            : Optional.of(Storages.noImages(definition.id()));
+    return why.isPresent() && exists(storage, volume) ? why : Optional.empty();
+  }
+
+  private static boolean exists(Storage storage, VolumeId volume) {
+    try {
+      return storage.find(volume).isPresent();
+    } catch (IOException unreadable) {
+      return true;
+    }
+  }
+
+  /** As {@link Storages#need}. */
+  Optional<String> need(VolumeId volume) throws IOException {
+    List<Volume> clones =
+        volume.isBase() ? storages.storage(volume.storage()).clones(volume) : List.<Volume>of();
+    String guests =
+        clones.stream()
+            .flatMap(clone -> clone.id().owner().stream())
+            .distinct()
+            .sorted()
+            .map(vmid -> "VM " + vmid)
+            .collect(Collectors.joining(", "));
+    return clones.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "'"
+                + volume
+                + "' is needed by linked clones, of "
+                + guests
+                + ": destroy them first, or give them whole disks with 'qm disk move'");
+  }
+
+  void requireNoNeed(VolumeId volume) throws IOException {
+    need(volume)
+        .ifPresent(
+            why -> {
+              throw new InvalidInput(why);
+            });
+  }
+}
