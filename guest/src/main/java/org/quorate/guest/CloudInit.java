@@ -142,7 +142,7 @@ public final class CloudInit {
       if (drive.isSeed()) {
         VolumeId volume = drive.volume().orElseThrow();
         Files.createDirectories(at.settings().run());
-        if (!at.storages().definition(volume.storage()).isDirectory()) { // a file is written anew
+        if (!at.storages().definition(volume.storage()).isDirectory()) { // a file is rewritten
           at.storages().activate(volume);
         }
         SeedDrive.write(

@@ -168,6 +168,20 @@ final class GuestFreeze {
     }
   }
 
+  /**
+   * Call before the guest's memory is migrated or saved. The marker does not go with it, so a thaw
+   * that is still pending gets a last attempt. A hung agent must not keep a node from being
+   * emptied.
+   */
+  void thawBeforeMemoryIsCopied(VmId vmid, Progress progress) throws InterruptedException {
+    if (!tryThaw(vmid, timeouts.command().plus(timeouts.retry()))) {
+      progress.warn(
+          ("the file systems of VM %s may be frozen, and its guest agent does not thaw them. When it"
+                  + " runs from this state, check the agent and run 'qm guest cmd %s fsfreeze-thaw'")
+              .formatted(vmid, vmid));
+    }
+  }
+
   /** Thaws the guests that a previous daemon left frozen. Needs no quorum and does not wait. */
   void recover() throws IOException {
     for (VmId vmid : at.started()) {
@@ -192,7 +206,7 @@ final class GuestFreeze {
             () -> {
               log.warn("VM {}: its file systems may be frozen, thawing them", vmid);
               try {
-                while (!tryThaw(vmid)) {
+                while (!tryThaw(vmid, timeouts.retry())) {
                   Thread.sleep(timeouts.retry());
                 }
                 log.info("VM {}: its file systems are no longer frozen", vmid);
@@ -202,11 +216,11 @@ final class GuestFreeze {
             });
   }
 
-  private boolean tryThaw(VmId vmid) throws InterruptedException {
+  private boolean tryThaw(VmId vmid, Duration lockWait) throws InterruptedException {
     if (!Files.exists(marker(vmid))) {
       return true;
     }
-    try (GuestLocks.Held held = locks.take(vmid, timeouts.retry())) {
+    try (GuestLocks.Held held = locks.take(vmid, lockWait)) {
       if (held != null) {
         thaw(vmid);
       }

@@ -96,6 +96,7 @@ final class Hibernation {
       VmConfig config = at.config(vmid);
       Workplace.requireUnlocked(vmid, config, false);
       at.requireRunning(vmid);
+      new GuestFreeze(at).thawBeforeMemoryIsCopied(vmid, progress);
       Room room = room(vmid, "suspend", wanted.orElseGet(() -> storage(config)));
       boolean saved = false;
       NewDisks fresh = NewDisks.of(at, vmid);
@@ -179,6 +180,7 @@ final class Hibernation {
   /** Writes a guest's memory beside what its disks hold at the same moment; then it goes on. */
   void keep(VmId vmid, Room room, Disks disks, Progress progress)
       throws IOException, InterruptedException {
+    new GuestFreeze(at).thawBeforeMemoryIsCopied(vmid, progress);
     boolean runs =
         at.blocks(vmid).execute("query-status", Map.of()).path("running").asBoolean(false);
     var stopped = at.blocks(vmid).execute("stop", Map.of());

@@ -112,6 +112,7 @@ public final class LiveMigration {
         new ReplicaHandOver(at, vmid, target, () -> cluster.replicas(target), terms, progress)
             .catchUp(() -> cluster.online().contains(target));
       }
+      new GuestFreeze(at).thawBeforeMemoryIsCopied(vmid, progress);
       MigrationId id = MigrationId.of(random.nextLong());
       Migration migration = new Migration(vmid, id, at.settings().node());
       progress.line("starting migration of VM " + vmid + " to node '" + target + "'");

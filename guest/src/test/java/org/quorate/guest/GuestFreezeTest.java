@@ -38,7 +38,7 @@ class GuestFreezeTest {
   @BeforeEach
   void aRunningGuestWithAnAgent() throws Exception {
     node = new StoppedGuests(dir);
-    node.create(VM, Map.of("memory", "16", "agent", "1"));
+    node.create(VM, Map.of("memory", "16", "agent", "1", "vmstatestorage", "store"));
     node.guests.start(VM, false, Progress.SILENT);
     agent = new ScriptedAgent(Path.of(node.at().files().agent(VM)));
     marker = Path.of(node.at().files().frozen(VM));
@@ -121,6 +121,20 @@ class GuestFreezeTest {
     assertThat(marker).exists();
     agent.refusesThaw = false;
     awaitThawed();
+  }
+
+  @Test
+  void aPendingThawIsDoneOrReportedBeforeMemoryIsSaved() throws Exception {
+    agent.frozen = true;
+    agent.refusesThaw = true;
+    Files.createFile(marker);
+    node.guests.snapshots().take(VM, "frozen", "", true, log);
+    assertThat(log.warnings).singleElement().asString().contains("fsfreeze-thaw");
+
+    agent.refusesThaw = false;
+    node.guests.snapshots().take(VM, "thawed", "", true, log);
+    assertThat(agent.frozen).isFalse();
+    assertThat(log.warnings).hasSize(1);
   }
 
   @Test

@@ -70,8 +70,8 @@ public final class Mirrors {
   }
 
   /**
-   * Ends the copies of a guest that stands still: both sides are equal then, and the other side has
-   * confirmed that its writes are durable.
+   * Ends the copies of a paused guest: both sides are equal then, and the other side has confirmed
+   * that its writes are durable.
    *
    * @return false when the other side fell silent before
    */

@@ -40,7 +40,8 @@ public record Image(String address, DiskFormat format, boolean locked) {
       return NetworkDisk.layer(address);
     }
     String device = cdrom ? "host_cdrom" : "host_device";
-    layer.put("driver", address.startsWith("/dev/") ? device : "file");
+    boolean isDevice = address.startsWith("/dev/") && !address.startsWith("/dev/shm/");
+    layer.put("driver", isDevice ? device : "file");
     layer.put("locking", locked ? "on" : "off");
     layer.put("filename", address);
     return layer;
