@@ -3,6 +3,7 @@ package org.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -112,6 +113,12 @@ class PvesmTest {
     assertThat(to.run("pvesm", "import", "local:101/vm-101-disk-0.raw", "raw+size", export))
         .isZero();
     assertThat(copy).hasBinaryContent(bytes);
+    for (Terminal terminal : List.of(from, to)) {
+      assertThat(terminal.called)
+          .filteredOn(call -> call.contains("/activation"))
+          .map(call -> call.contains("active=1"))
+          .containsExactly(true, false);
+    }
     Files.write(Path.of(export), java.util.Arrays.copyOf(Files.readAllBytes(Path.of(export)), 99));
     assertThat(to.run("pvesm", "import", "local:101/vm-101-disk-0.raw", "raw+size", export))
         .isEqualTo(255);
@@ -138,13 +145,38 @@ class PvesmTest {
     assertThat(volume).hasBinaryContent(empty);
   }
 
+  @Test
+  void aDiskWithABackingFileIsNeitherExportedNorImported() throws IOException {
+    ByteBuffer header = ByteBuffer.allocate(512).putInt(0x514649fb).putInt(3).putLong(256);
+    Path disk = Files.write(dir.resolve("disk.qcow2"), header.array());
+    Path export = dir.resolve("export");
+    String volume = "local:100/vm-100-disk-0.qcow2";
+    Terminal from = terminal(disk);
+    assertThat(from.run("pvesm", "export", volume, "qcow2+size", export.toString())).isEqualTo(255);
+    assertThat(from.complained()).contains("its backing file");
+    assertThat(export).doesNotExist();
+
+    Files.write(
+        export,
+        ByteBuffer.allocate(520).putLong(Long.reverseBytes(512)).put(header.array()).array());
+    Terminal to = terminal(disk);
+    assertThat(to.run("pvesm", "import", volume, "qcow2+size", export.toString())).isEqualTo(255);
+    assertThat(to.complained()).contains("its backing file");
+    assertThat(to.called).isEmpty();
+  }
+
   private static Terminal terminal(Path disk) {
     return new Terminal(TABLE, (verb, path, parameters) -> answer(verb, disk));
   }
 
   private static @Nullable Object answer(Verb verb, Path disk) {
     return switch (verb) {
-      case GET -> Map.of("format", "raw", "path", disk.toString());
+      case GET ->
+          Map.of(
+              "format",
+              disk.toString().endsWith("qcow2") ? "qcow2" : "raw",
+              "path",
+              disk.toString());
       case POST -> "local:101/vm-101-disk-0.raw";
       case PUT, DELETE -> null;
     };

@@ -257,7 +257,7 @@ final class ArrivingDisks {
     for (Disk disk : move.get().disks()) {
       boolean seed = disk.volume().equals(disk.end());
       if (!seed || !used.contains(disk.volume()) || !isShared(disk.volume())) {
-        at.storages().free(disk.volume());
+        var done = SlowRemoval.free(at.storages(), disk.volume());
       }
     }
     moves.remove(Side.ARRIVING, vmid);

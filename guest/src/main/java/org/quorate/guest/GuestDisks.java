@@ -208,8 +208,12 @@ final class GuestDisks {
   void free(VmId vmid, Collection<VolumeId> volumes, Progress progress) throws IOException {
     for (VolumeId volume : volumes) {
       try {
-        at.storages().free(volume);
-        progress.line("freed '" + volume + "'");
+        progress.line(
+            SlowRemoval.free(at.storages(), volume)
+                ? "freed '" + volume + "'"
+                : "'"
+                    + volume
+                    + "' is being zeroed in the background; its space is free after that");
       } catch (InvalidInput unusable) {
         progress.warn("'" + volume + "' was left: " + unusable.getMessage());
       } catch (IOException resists) {

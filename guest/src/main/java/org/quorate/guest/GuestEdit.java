@@ -19,6 +19,7 @@ import org.quorate.guest.qemu.UefiFirmware;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -62,6 +63,9 @@ final class GuestEdit {
     Optional<Drive.NewDisk> fresh = drive.newDisk();
     if (fresh.isPresent()) {
       at.storages().requireImages(fresh.get().storage());
+      if (drive.bus() == Drive.Bus.TPMSTATE && fresh.get().format() != DiskFormat.RAW) {
+        throw new InvalidInput(drive.key() + " can only be raw: leave format=qcow2 out");
+      }
     }
     Optional<VolumeId> volume = drive.volume();
     if (volume.isPresent()) {
@@ -69,8 +73,12 @@ final class GuestEdit {
         throw new InvalidInput(
             drive.key() + ": volume '" + volume.get() + "' belongs to another VM");
       }
-      if (volume.get().owner().isPresent() && !isNamed(at.store().read(vmid), volume.get())) {
+      boolean disk =
+          volume.get().owner().isPresent()
+              || at.storages().definition(volume.get().storage()).offersLuns();
+      if (disk && !isNamed(at.store().read(vmid), volume.get())) {
         at.storages().requireImages(volume.get().storage());
+        at.storages().requireNoBaseOfStorage(volume.get());
       }
       if (at.storages().find(volume.get()).isEmpty()) {
         throw new InvalidInput(

@@ -47,6 +47,7 @@ final class GuestImages {
                 + " disk an ordinary one with 'qm disk move'");
       }
       if (volume.isPresent()) {
+        storages.requireNoBaseOfStorage(volume.get());
         storages.activate(volume.get());
       }
       Optional<Image> image = expected(drive);
@@ -110,6 +111,11 @@ final class GuestImages {
                   + drive
                   + "': move it to a storage of files with 'qm disk move'")
           : Optional.empty();
+    }
+    if (drive.bus() == Drive.Bus.TPMSTATE && image.format() != DiskFormat.RAW) {
+      return Optional.of( // swtpm would format it
+          "tpmstate0: a TPM state in qcow2 ('%s') is not supported: convert it with 'qm disk move VMID tpmstate0 STORAGE --format raw'"
+              .formatted(drive.volume().orElseThrow()));
     }
     Path path = Path.of(image.address());
     if (drive.volume().isPresent()) {

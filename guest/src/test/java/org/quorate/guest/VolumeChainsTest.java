@@ -128,4 +128,35 @@ class VolumeChainsTest {
           .hasMessageContaining("'san:vm-100-disk-0.qcow2': it is a qcow2 volume on LVM");
     }
   }
+
+  @Test
+  void swtpmNeverGetsAQcow2State() throws Exception {
+    Map<String, String> fresh = Map.of("tpmstate0", "store:1,format=qcow2,version=v2.0");
+    assertThatThrownBy(() -> node.create(OTHER, fresh)).hasMessageContaining("can only be raw");
+
+    VmConfig config = VmConfig.empty().with("tpmstate0", DISK + ",version=v2.0");
+    node.at().store().write(VM, config);
+    assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+        .hasMessageContaining("--format raw");
+    assertHolds(top, 2, "1M 64k");
+  }
+
+  @Test
+  void aChainThatEndsInATemplateIsALinkedClone() throws Exception {
+    node.create(OTHER, Map.of("scsi0", "store:0.01,format=qcow2"));
+    node.guests.clones().template(OTHER, Progress.SILENT);
+    String base = "../101/base-101-disk-0.qcow2";
+    run(
+        "qemu-img",
+        "rebase",
+        "-u",
+        "-F",
+        "qcow2",
+        "-b",
+        base,
+        top.resolveSibling(MEMBER).toString());
+
+    assertThatThrownBy(() -> node.guests.destroy(OTHER, false, false, Progress.SILENT))
+        .hasMessageContaining("needed by linked clones, of VM 100");
+  }
 }

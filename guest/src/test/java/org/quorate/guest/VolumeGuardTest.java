@@ -14,13 +14,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.Makings.Making;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.directory.DirectoryFiles;
 
 /** No operation on a guest frees or renames a volume that is in use or protected. */
 class VolumeGuardTest {
@@ -259,5 +262,60 @@ class VolumeGuardTest {
                     .disks()
                     .resize(VM, "scsi0", "+1M", Optional.empty(), false, Progress.SILENT))
         .hasMessageContaining("needed by linked clones");
+  }
+
+  @Test
+  void aFileThatIsAGuestsDiskIsNeitherRemovedNorReplaced() throws Exception {
+    storage("files", dir.resolve("files"), "iso");
+    Path image = stray("files/template/iso/data.img");
+    stray("files/template/iso/cd.iso");
+    append(node.file(OTHER), "scsi1: " + image + "\nide2: files:iso/cd.iso,media=cdrom");
+    DirectoryFiles files = node.at().storages().files(new StorageId("files"));
+
+    assertThatThrownBy(() -> files.delete(VolumeId.parse("files:iso/data.img")))
+        .hasMessageContaining("scsi1 of VM 101");
+    assertThatThrownBy(() -> files.receive(Content.ISO, "data.img").close())
+        .hasMessageContaining("scsi1 of VM 101");
+    files.delete(VolumeId.parse("files:iso/cd.iso"));
+
+    assertThat(files.list(Content.ISO)).hasSize(1);
+  }
+
+  @Test
+  void aBackupOnAStorageWithoutThatContentIsNotChanged() throws Exception {
+    String name = "vzdump-qemu-100-2026_01_01-00_00_00.tar";
+    Path archive = stray("store/dump/" + name);
+    VolumeId id = VolumeId.parse("store:backup/" + name);
+    DirectoryFiles files = node.at().storages().files(id.storage());
+
+    assertThatThrownBy(() -> files.delete(id)).hasMessageContaining("lacks 'backup'");
+    assertThatThrownBy(() -> files.keep(id, false)).hasMessageContaining("lacks 'backup'");
+    assertThatThrownBy(() -> files.note(id, "")).hasMessageContaining("lacks 'backup'");
+    assertThat(archive).exists();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "none, '', images",
+    "images, 'base san:0.0.1.scsi-36001405e6f', holds storage 'group'"
+  })
+  void aLunThatIsNotForGuestsCannotBeAttachedOrStarted(String content, String base, String why)
+      throws Exception {
+    append(
+        dir.resolve("pve/storage.cfg"),
+        "iscsi: san\n\tportal 127.0.0.1\n\ttarget iqn.2026-01.example:store\n\tcontent %s\n\n"
+                .formatted(content)
+            + "lvm: group\n\tvgname group\n\t"
+            + base);
+    String lun = "san:0.0.1.scsi-36001405e6f";
+
+    assertThatThrownBy(
+            () -> node.guests.set(VM, ConfigChange.set(Map.of("scsi1", lun)), Progress.SILENT))
+        .hasMessageContaining(why);
+    if (!base.isEmpty()) {
+      append(node.file(OTHER), "scsi1: " + lun);
+      assertThatThrownBy(() -> node.guests.start(OTHER, false, Progress.SILENT))
+          .hasMessageContaining(why);
+    }
   }
 }

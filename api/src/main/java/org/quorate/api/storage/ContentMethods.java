@@ -95,7 +95,27 @@ final class ContentMethods implements MethodSet {
                 .optional("force", Type.BOOLEAN, "Also a stale copy of another node's local disk")
                 .build(),
             Permission.anyUser(),
-            this::delete));
+            this::delete),
+        new Method(
+            Verb.POST,
+            StorageMethods.ONE + "/activation",
+            "Make a disk's path usable on this node, or release it unless it is open.",
+            Parameters.builder()
+                .required("volume", Type.text(300), "STORAGE:NAME")
+                .required("active", Type.BOOLEAN, "Whether to activate it")
+                .build(),
+            Permission.rootOnly(),
+            this::activation));
+  }
+
+  private @Nullable Object activation(Call call) throws IOException {
+    VolumeId volume = volume(call, call.string("volume"));
+    if (call.flag("active", true)) {
+      storages.activate(volume);
+    } else {
+      storages.deactivate(volume);
+    }
+    return null;
   }
 
   private Object list(Call call) throws IOException {
@@ -285,7 +305,9 @@ final class ContentMethods implements MethodSet {
                   + " If it is a stale copy, and the nodes do not share this storage, add --force 1")
               .formatted(volume, user.get()));
     }
-    if (!file) {
+    if (file) {
+      storages.files(volume.storage()).requireRemovable(volume);
+    } else {
       storages.requireFreeable(volume);
     }
     return call.tasks()

@@ -1,5 +1,6 @@
 package org.quorate.cli.pvesm;
 
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.storage.QcowHeader;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -87,7 +89,51 @@ final class CopyCommands {
     if (!format.equals(found.get("format"))) {
       throw new InvalidInput("'" + volume + "' is " + found.get("format") + ", not " + format);
     }
-    Path path = Path.of(String.valueOf(found.get("path")));
+    whileActive(
+        session,
+        volume,
+        path -> {
+          try (InputStream in = Files.newInputStream(path)) {
+            requireAlone(format, in.readNBytes(QcowHeader.LENGTH), "'" + volume + "'");
+          }
+          write(session, path, name);
+        });
+    return 0;
+  }
+
+  /** Without its backing files, a linked clone or a volume chain is only part of a disk. */
+  private static void requireAlone(String format, byte[] start, String what) {
+    if (format.equals("qcow2")) {
+      QcowHeader.parse(start)
+          .orElseThrow(() -> new InvalidInput(what + " is not a qcow2 image"))
+          .requireAlone(what);
+    }
+  }
+
+  private interface Access {
+    void to(Path path) throws IOException;
+  }
+
+  /** On shared LVM a volume has a device, and a current one, only while it is active. */
+  private static void whileActive(Session session, String volume, Access access)
+      throws IOException {
+    String path = VolumeCommands.path(session, volume);
+    if (!path.startsWith("/")) {
+      throw new InvalidInput(
+          "'"
+              + volume
+              + "' is no file or device of this node: use 'qemu-img convert' with 'pvesm path'");
+    }
+    String url = VolumeCommands.url(session, volume).replaceFirst("/content/.*", "/activation");
+    var active = session.calls().call(Verb.POST, url, Map.of("volume", volume, "active", "1"));
+    try {
+      access.to(Path.of(path));
+    } finally {
+      var released = session.calls().call(Verb.POST, url, Map.of("volume", volume, "active", "0"));
+    }
+  }
+
+  private static void write(Session session, Path path, String name) throws IOException {
     try (FileChannel from = FileChannel.open(path, StandardOpenOption.READ);
         OutputStream to =
             name.equals(STDIO)
@@ -100,7 +146,6 @@ final class CopyCommands {
       Channels.newInputStream(from).transferTo(to);
       to.flush();
     }
-    return 0;
   }
 
   /** The session's output outlives this command. */
@@ -130,13 +175,17 @@ final class CopyCommands {
     }
     try (DataInputStream from =
         new DataInputStream(
-            name.equals(STDIO)
-                ? session.in()
-                : Files.newInputStream(session.cwd().resolve(name)))) {
+            new BufferedInputStream(
+                name.equals(STDIO)
+                    ? session.in()
+                    : Files.newInputStream(session.cwd().resolve(name))))) {
       long size = Long.reverseBytes(from.readLong());
       if (size < 1) {
         throw new InvalidInput("what comes is no export: it has no length");
       }
+      from.mark(QcowHeader.LENGTH);
+      requireAlone(format, from.readNBytes(QcowHeader.LENGTH), "the exported disk");
+      from.reset();
       Map<String, String> parameters = new LinkedHashMap<>();
       parameters.put("vmid", vmid);
       parameters.put("filename", file);
@@ -146,7 +195,7 @@ final class CopyCommands {
       String made = String.valueOf(session.calls().call(Verb.POST, url, parameters));
       boolean whole = false;
       try {
-        copy(from, Path.of(VolumeCommands.path(session, made)), size, format.equals("qcow2"));
+        whileActive(session, made, path -> copy(from, path, size, format.equals("qcow2")));
         whole = true;
       } finally {
         if (!whole) {
@@ -165,11 +214,11 @@ final class CopyCommands {
    * What is empty stays so, unless something else lies there: a new volume of LVM has what its
    * blocks held before.
    */
-  private static void copy(InputStream from, Path path, long size, boolean anew)
+  private static void copy(InputStream from, Path path, long size, boolean truncate)
       throws IOException {
     try (FileChannel to =
         FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      if (anew) {
+      if (truncate) {
         to.truncate(0);
       }
       long at = 0;

@@ -62,14 +62,16 @@ final class BackingFiles {
   /** The base that a disk was cloned from, as a volume's name; empty when it shows none. */
   Optional<String> base(Path disk, QcowFile header) {
     try {
-      return behind(disk, header)
+      List<Path> chain = header.backing().isPresent() ? snapshots(disk) : List.of();
+      Path oldest = chain.isEmpty() ? disk : chain.getLast();
+      return behind(oldest, chain.isEmpty() ? header : QcowFile.read(oldest))
           .flatMap(
               file ->
                   DirectoryLayout.imageName(
                       String.valueOf(images.relativize(file).getParent()),
                       String.valueOf(file.getFileName())))
           .filter(name -> name.contains("/base-"));
-    } catch (InvalidInput elsewhere) {
+    } catch (IOException | InvalidInput unusable) {
       return Optional.empty(); // told when somebody wants to use it
     }
   }

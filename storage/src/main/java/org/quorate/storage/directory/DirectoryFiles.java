@@ -29,7 +29,15 @@ public final class DirectoryFiles {
   private final Path root;
   private final DirectoryLayout layout;
 
-  public DirectoryFiles(StorageDefinition definition) {
+  private final Guard guard;
+
+  /** Throws {@link InvalidInput} for a file that must be neither removed nor replaced. */
+  public interface Guard {
+    void require(VolumeId file) throws IOException;
+  }
+
+  public DirectoryFiles(StorageDefinition definition, Guard guard) {
+    this.guard = guard;
     this.definition = definition;
     this.root = definition.directory().normalize();
     this.layout = DirectoryLayout.with(definition.option("content-dirs").orElse(""));
@@ -102,18 +110,26 @@ public final class DirectoryFiles {
   }
 
   private Path backup(VolumeId id) throws IOException {
+    requireContent(content(id));
     if (content(id) != Content.BACKUP || find(id).isEmpty()) {
       throw new InvalidInput("'" + id + "' is not a backup that exists");
     }
     return path(id);
   }
 
-  /** Removes the file; one that is gone already is fine. */
-  public void delete(VolumeId id) throws IOException {
+  /** Checks what {@link #delete} checks, without changing anything. */
+  public void requireRemovable(VolumeId id) throws IOException {
+    requireContent(content(id));
     if (find(id).filter(StoredFile::kept).isPresent()) {
       throw new InvalidInput(
           "'" + id + "' is protected: set its 'protected' to 0 first, with 'pvesh set'");
     }
+    guard.require(id);
+  }
+
+  /** Removes the file; one that is gone already is fine. */
+  public void delete(VolumeId id) throws IOException {
+    requireRemovable(id);
     Path path = path(id);
     Files.deleteIfExists(path);
     if (content(id) == Content.BACKUP) {
@@ -137,20 +153,25 @@ public final class DirectoryFiles {
               + content.word()
               + "': see its ending");
     }
-    if (!definition.content().contains(content.word())) {
-      throw new InvalidInput(
-          "storage '"
-              + definition.id()
-              + "' does not take it: its content lacks '"
-              + content.word()
-              + "'");
-    }
+    requireContent(content);
     VolumeId id = new VolumeId(definition.id(), content.word() + "/" + file);
     Root.require(definition);
     Path path = path(id);
+    if (Files.exists(path)) {
+      guard.require(id);
+    }
     Files.createDirectories(root.resolve(layout.directory(content)));
     Receiving.sweep(root.resolve(layout.directory(content)));
     return Receiving.of(id, path);
+  }
+
+  /** Files of a kind that the storage's content lacks may be another cluster's. */
+  public void requireContent(Content content) {
+    if (!definition.content().contains(content.word())) {
+      throw new InvalidInput(
+          "storage '%s' is not for such files: its content lacks '%s'"
+              .formatted(definition.id(), content.word()));
+    }
   }
 
   /** Removes what a daemon that died had begun to take in. */

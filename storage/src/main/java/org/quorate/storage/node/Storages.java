@@ -202,6 +202,15 @@ public final class Storages {
     guard().require(action, volume, VolumeUsage.literally(guest, volume));
   }
 
+  /**
+   * Checks that a guest may have the volume as a disk.
+   *
+   * @throws InvalidInput if it is the LUN under a volume group, which holds other guests' disks
+   */
+  public void requireNoBaseOfStorage(VolumeId volume) throws IOException {
+    guard().requireNoBaseOfStorage(volume);
+  }
+
   /** Who uses which volume, according to the guests' configurations as they are now. */
   public VolumeUsage usage() throws IOException {
     return usage(guest -> true);
@@ -335,7 +344,7 @@ public final class Storages {
               + (definition.isDirectory() ? " for a node whose kernel cannot mount it" : ""));
     }
     mounts.require(definition);
-    return new DirectoryFiles(definition);
+    return new DirectoryFiles(definition, guard()::requireNoDisk);
   }
 
   /**
@@ -384,16 +393,27 @@ public final class Storages {
     }
     for (StorageDefinition definition : config().storages()) {
       if (definition.refusal(node).isEmpty() && definition.isDirectory()) {
-        new DirectoryFiles(definition).sweep();
+        new DirectoryFiles(definition, guard()::requireNoDisk).sweep();
       }
     }
   }
 
   /** The guest's disks on every storage for disks that can be used on this node. */
   public List<VolumeId> of(VmId vmid) throws IOException {
+    return of(vmid, any -> true);
+  }
+
+  /** As {@link #of(VmId)}, without touching shared storages. */
+  public List<VolumeId> localVolumes(VmId vmid) throws IOException {
+    return of(vmid, storage -> !storage.shared());
+  }
+
+  private List<VolumeId> of(VmId vmid, Predicate<StorageDefinition> asked) throws IOException {
     List<VolumeId> volumes = new ArrayList<>();
     for (StorageDefinition definition : config().storages()) {
-      if (definition.refusal(node).isEmpty() && definition.holdsImages()) {
+      if (asked.test(definition)
+          && definition.refusal(node).isEmpty()
+          && definition.holdsImages()) {
         for (Volume volume : storage(definition).list()) {
           volume.id().owner().filter(vmid::equals).ifPresent(owner -> volumes.add(volume.id()));
         }

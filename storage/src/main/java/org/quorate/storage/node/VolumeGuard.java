@@ -33,6 +33,35 @@ record VolumeGuard(Storages storages) {
     }
   }
 
+  /** A file that is only in a CD drive may go, as it may be ejected. */
+  void requireNoDisk(VolumeId file) throws IOException {
+    Optional<Reference> user = storages.usage().first(file, Reference::isMedium);
+    if (user.isPresent()) {
+      throw new InvalidInput(
+          "cannot remove or replace '%s': it is in use as %s; remove it from that VM first"
+              .formatted(file, user.get()));
+    }
+  }
+
+  void requireNoBaseOfStorage(VolumeId volume) throws IOException {
+    if (!storages.definition(volume.storage()).offersLuns()) {
+      return;
+    }
+    for (StorageDefinition group : storages.config().storages()) {
+      // A LUN's name ends with its world-wide id, under whichever storage it is listed.
+      String base = group.option("base").orElse("");
+      if (!base.isEmpty() && wwid(base).equals(wwid(volume.toString()))) {
+        throw new InvalidInput(
+            "'%s' holds storage '%s' and cannot be a VM's disk: allocate the disk on '%s'"
+                .formatted(volume, group.id(), group.id()));
+      }
+    }
+  }
+
+  private static String wwid(String lun) {
+    return lun.replaceFirst("^[^:]*:([0-9]+\\.){3}", "");
+  }
+
   /** Why the volume must keep its name and content; empty when nobody else depends on it. */
   private Optional<String> refusal(VolumeId volume, Predicate<Reference> exempt)
       throws IOException {

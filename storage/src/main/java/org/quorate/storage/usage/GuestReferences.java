@@ -105,7 +105,14 @@ final class GuestReferences {
         section = line.replaceAll("[\\[\\]\\s\\h\\p{Cntrl}]", "");
       } else if (option != null && !section.equals(CLOUD_INIT_SECTION)) {
         for (String target : targets(option)) {
-          references.add(new Reference(file.guest(), file.node(), section, option.key(), target));
+          references.add(
+              new Reference(
+                  file.guest(),
+                  file.node(),
+                  section,
+                  option.key(),
+                  target,
+                  option.value().contains("media=cdrom")));
         }
       }
     }

@@ -11,8 +11,15 @@ import org.quorate.storage.VolumeId;
  *
  * @param section a snapshot's name or {@code PENDING}; empty for the current configuration
  * @param target a volume id or an absolute path, as written
+ * @param cdrom whether the line has {@code media=cdrom}
  */
-public record Reference(VmId guest, NodeName node, String section, String key, String target) {
+public record Reference(
+    VmId guest, NodeName node, String section, String key, String target, boolean cdrom) {
+  /** Whether it is a CD, or a file in {@code args}, of which it is not known what it is. */
+  public boolean isMedium() {
+    return cdrom || key.equals("cdrom") || key.equals("args");
+  }
+
   /** Empty for a path. */
   public Optional<VolumeId> volume() {
     try {

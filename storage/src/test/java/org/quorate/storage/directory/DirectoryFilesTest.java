@@ -29,7 +29,7 @@ class DirectoryFilesTest {
 
   private DirectoryFiles of(String more) {
     StorageConfig config = StorageConfig.parse("dir: store\n\tpath " + dir + "\n\t" + more + "\n");
-    return new DirectoryFiles(config.storage(new StorageId("store")).orElseThrow());
+    return new DirectoryFiles(config.storage(new StorageId("store")).orElseThrow(), file -> {});
   }
 
   private void write(Receiving to, String text) throws IOException {
