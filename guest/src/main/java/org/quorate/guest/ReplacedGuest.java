@@ -28,6 +28,19 @@ record ReplacedGuest(Workplace at, VmId vmid, VmConfig config) {
   }
 
   /**
+   * Whether the guest still has the disk that a backup left out of that slot. A disk that is backed
+   * up and sits in another slot only has its name.
+   */
+  boolean hasExcluded(String key, VolumeId volume) {
+    boolean other =
+        config.values().entrySet().stream()
+            .flatMap(option -> GuestDisks.drive(option.getKey(), option.getValue()).stream())
+            .filter(drive -> drive.volume().filter(volume::equals).isPresent())
+            .anyMatch(drive -> !drive.key().equals(key) && isBackedUp(drive));
+    return volumes().contains(volume) && !other;
+  }
+
+  /**
    * The volumes to free: disks whose slot the backup fills, saved memory and cloud-init drives. A
    * disk with {@code backup=0} is in no backup, so it always stays.
    */

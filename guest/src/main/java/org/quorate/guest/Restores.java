@@ -121,7 +121,7 @@ public final class Restores {
     try {
       FileVersion verified = FileVersion.of(archive);
       progress.line("archive: " + BackupVerification.verify(archive, progress).text());
-      VmConfig config = restored(archive, vmid, wish, old.volumes(), allocated, progress);
+      VmConfig config = restored(archive, vmid, wish, old, allocated, progress);
       replaced = old.replacedBy(BackupArchive.entries(archive), config);
       if (!FileVersion.of(archive).equals(verified)) {
         throw new IOException(
@@ -176,12 +176,7 @@ public final class Restores {
   }
 
   private VmConfig restored(
-      Path archive,
-      VmId vmid,
-      Wish wish,
-      Set<VolumeId> there,
-      NewDisks allocated,
-      Progress progress)
+      Path archive, VmId vmid, Wish wish, ReplacedGuest old, NewDisks allocated, Progress progress)
       throws IOException, InterruptedException {
     VmConfig saved = config(archive);
     saved.problems().forEach(problem -> progress.warn("its configuration: " + problem));
@@ -200,7 +195,7 @@ public final class Restores {
         DiskFormat format =
             at.storages().format(storage, DirectoryLayout.format(was.orElseThrow()));
         Volume seed = at.storages().seed(storage, vmid, format, Drive.SEED_SIZE);
-        if (!there.contains(seed.id())) {
+        if (!old.volumes().contains(seed.id())) {
           allocated.add(seed.id());
         }
         values.put(drive.key(), drive.allocated(seed.id(), seed.size()).toString());
@@ -208,7 +203,7 @@ public final class Restores {
         StorageId storage = target(drive.key(), was.get(), wish);
         Volume made = disk(archive, entry, drive, vmid, storage, allocated, progress);
         values.put(drive.key(), drive.allocated(made.id(), made.size()).toString());
-      } else if (!drive.cdrom() && (was.isEmpty() || !there.contains(was.get()))) {
+      } else if (!drive.cdrom() && (was.isEmpty() || !old.hasExcluded(drive.key(), was.get()))) {
         values.remove(drive.key());
         progress.warn(drive.key() + " ('" + drive + "') is not in the backup and was left out");
       }

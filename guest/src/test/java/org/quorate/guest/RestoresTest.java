@@ -20,6 +20,7 @@ import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 
 /** A restore brings back exactly what was saved, or changes nothing. */
 class RestoresTest {
@@ -206,5 +207,19 @@ class RestoresTest {
       assertThat(node.file(COPY, key)).hasSameBinaryContentAs(node.file(VM, key));
     }
     assertThat(node.option(COPY, "efidisk0")).contains("efitype=4m");
+  }
+
+  @Test
+  void anotherDiskWithTheNameOfAnExcludedOneDoesNotTakeItsSlot() throws Exception {
+    Path archive = node.backUp(VM);
+    VolumeId excluded = node.volume(VM, "scsi1");
+    node.guests.set(VM, ConfigChange.delete("scsi1"), Progress.SILENT);
+    node.guests.set(VM, ConfigChange.delete("unused0"), Progress.SILENT);
+    node.restore(archive, VM);
+    assertThat(node.volume(VM, "scsi0")).isEqualTo(excluded);
+
+    node.restore(archive, VM);
+
+    assertThat(node.guests.config(VM).values()).doesNotContainKey("scsi1");
   }
 }

@@ -119,14 +119,18 @@ public record Retention(Map<Rule, Integer> counts) {
   /**
    * Each backup with its mark: {@code keep}, {@code remove}, {@code protected}, or {@code renamed}
    * when its name does not tell whose it is, and it stays.
+   *
+   * @param now a backup with a later name, from a wrong clock, stays and displaces no other
    */
-  public Map<StoredFile, String> marks(List<StoredFile> backups) {
+  public Map<StoredFile, String> marks(List<StoredFile> backups, LocalDateTime now) {
     Map<String, List<StoredFile>> guests = new TreeMap<>();
     Map<StoredFile, String> marks = new LinkedHashMap<>();
     for (StoredFile file : backups) {
       Optional<BackupName> name = BackupName.parse(file.id().name());
       if (name.isEmpty() || file.kept()) {
         marks.put(file, name.isEmpty() ? "renamed" : "protected");
+      } else if (name.get().time().isAfter(now)) {
+        marks.put(file, "keep");
       } else {
         guests
             .computeIfAbsent(name.get().type() + name.get().vmid(), key -> new ArrayList<>())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.LocalDateTime;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -20,6 +21,17 @@ class RetentionTest {
         .map(LocalDateTime::toString)
         .forEach(days::add);
     return days;
+  }
+
+  @Test
+  void aBackupFromAWrongClockDoesNotDisplaceTheNewestOne() {
+    List<StoredFile> backups =
+        Stream.of("2026_12_01", "2027_01_02", "2037_01_01")
+            .map(day -> VolumeId.parse("nas:backup/vzdump-qemu-100-" + day + "-18_00_00.tar"))
+            .map(id -> new StoredFile(id, Content.BACKUP, 1, 0, "", false))
+            .toList();
+    Map<StoredFile, String> marks = Retention.parse("keep-last=1").marks(backups, NEWEST);
+    assertThat(backups).map(marks::get).containsExactly("remove", "keep", "keep");
   }
 
   private static List<LocalDateTime> everyTwelveHours(int count) {

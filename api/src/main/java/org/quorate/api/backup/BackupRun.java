@@ -152,7 +152,7 @@ public final class BackupRun {
         files.keep(made, true);
       }
       if (wish.prune()) {
-        prune(wish, vmid, files, log);
+        prune(wish, vmid, files, BackupName.parse(made.name()).orElseThrow().time(), log);
       }
     } finally {
       if (down) {
@@ -173,7 +173,8 @@ public final class BackupRun {
         cluster.get());
   }
 
-  private void prune(BackupWish wish, VmId vmid, DirectoryFiles files, TaskLog log)
+  private void prune(
+      BackupWish wish, VmId vmid, DirectoryFiles files, LocalDateTime made, TaskLog log)
       throws IOException {
     Retention retention =
         wish.retention()
@@ -187,10 +188,12 @@ public final class BackupRun {
                         .filter(name -> name.type().equals("qemu") && name.vmid().equals(vmid))
                         .isPresent())
             .toList();
-    for (Map.Entry<StoredFile, String> mark : retention.marks(own).entrySet()) {
+    for (Map.Entry<StoredFile, String> mark : retention.marks(own, made).entrySet()) {
       if (mark.getValue().equals("remove")) {
         files.delete(mark.getKey().id());
         log.line("INFO: removed backup '" + mark.getKey().id() + "'");
+      } else if (BackupName.parse(mark.getKey().id().name()).orElseThrow().time().isAfter(made)) {
+        log.line("INFO: '" + mark.getKey().id() + "' is dated in the future and is not pruned");
       }
     }
   }

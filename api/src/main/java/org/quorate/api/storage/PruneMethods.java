@@ -1,6 +1,7 @@
 package org.quorate.api.storage;
 
 import java.io.IOException;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
+import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.node.Storages;
 
 /** {@code …/prunebackups}: which backups stay, and removing the others. */
@@ -82,10 +84,11 @@ final class PruneMethods implements MethodSet {
     Retention retention = retention(call);
     Optional<String> type = call.optional("type");
     Optional<String> vmid = call.optional("vmid");
+    DirectoryFiles files = storages.files(new StorageId(call.path("storage")));
+    files.requireContent(Content.BACKUP);
     return retention.marks(
-        storages.files(new StorageId(call.path("storage"))).list(Content.BACKUP).stream()
-            .filter(file -> isAsked(file, type, vmid))
-            .toList());
+        files.list(Content.BACKUP).stream().filter(file -> isAsked(file, type, vmid)).toList(),
+        LocalDateTime.now());
   }
 
   private static boolean isAsked(StoredFile file, Optional<String> type, Optional<String> vmid) {
