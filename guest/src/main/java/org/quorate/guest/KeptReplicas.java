@@ -71,7 +71,7 @@ final class KeptReplicas {
     this.holdings = new Holdings(settings.replicas());
     this.still = new StillDisks(settings.replicas());
     this.storages = storages;
-    this.takeover = new ReplicaTakeover(settings.node(), store, storages, files, still);
+    this.takeover = new ReplicaTakeover(settings.node(), store, storages, files, still, holdings);
     this.integrity = new ReplicaIntegrity(settings, store, storages, files, still);
     this.notes = store.catalogs().notes();
   }
@@ -119,6 +119,8 @@ final class KeptReplicas {
   /**
    * Forgets the disks that were removed, shortened or written to. Those that still exist become
    * conflict copies, so that the guest cannot start from them.
+   *
+   * @throws InvalidInput if another guest uses one, so that it cannot be renamed
    */
   private void verify(VmId guest) throws IOException, InterruptedException {
     Holding kept = holdings.read(guest);
@@ -143,19 +145,11 @@ final class KeptReplicas {
       drop(guest);
       for (CopiedDisk disk : kept.disks()) {
         if (!intact.contains(disk) && files.isAvailable(disk)) {
-          setAside(guest, disk.volume());
+          files.keepAsConflict(disk.volume(), "it was modified after the last sync");
         }
       }
       Holding now = holdings.read(guest);
       holdings.write(guest, new Holding(now.job(), now.replica(), intact, List.of()));
-    }
-  }
-
-  private void setAside(VmId guest, VolumeId modified) throws IOException {
-    try {
-      files.keepAsConflict(modified, "it was modified after the last sync");
-    } catch (InvalidInput inUse) {
-      log.warn("VM {}: '{}' keeps its name: {}", guest, modified, inUse.getMessage());
     }
   }
 
@@ -456,8 +450,10 @@ final class KeptReplicas {
       verify(guest);
       Holding kept = holdings.read(guest);
       Optional<Point> whole = kept.replica().whole();
-      if (whole.isEmpty() || takeover.takeOver(guest, config.get(), kept, whole.get())) {
+      if (whole.isEmpty()) {
         holdings.remove(guest);
+      } else {
+        takeover.takeOver(guest, config.get(), kept, whole.get());
       }
     } finally {
       turn.unlock();

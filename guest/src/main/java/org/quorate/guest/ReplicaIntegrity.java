@@ -1,6 +1,7 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,7 @@ record ReplicaIntegrity(
                 .find(volume)
                 .filter(found -> found.size().bytes() >= disk.bytes())
                 .isPresent();
-    return unchanged || file.isPresent() && isTpmState(guest, volume);
+    return unchanged || file.isPresent() && Files.size(file.get()) > 0 && isTpmState(guest, volume);
   }
 
   /** swtpm rewrites and truncates its file on both sides of a live migration. */

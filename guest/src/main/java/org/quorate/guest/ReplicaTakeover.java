@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
@@ -16,6 +17,8 @@ import org.quorate.guest.files.ConfigStore;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.files.Replicas;
 import org.quorate.guest.replication.files.StillDisks;
 import org.quorate.guest.replication.nodes.CopiedDisk;
@@ -29,6 +32,7 @@ import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.VolumeUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,18 +41,21 @@ import org.slf4j.LoggerFactory;
  * {@link KeptReplicas} calls it with the guest's turn taken.
  */
 record ReplicaTakeover(
-    NodeName node, ConfigStore store, Storages storages, Replicas files, StillDisks still) {
+    NodeName node,
+    ConfigStore store,
+    Storages storages,
+    Replicas files,
+    StillDisks still,
+    Holdings holdings) {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTakeover.class);
 
   /**
    * Turns a replica into the disks of its guest, which is this node's now. Copies of other disks or
    * of another guest are moved out of the way, so that the guest never starts from them. It can be
-   * repeated until the caller has removed the replica's record.
-   *
-   * @return false if the guest cannot start here for lack of a disk. The replica then stays one,
-   *     and the disks on the failed node keep their names
+   * repeated until it has removed the replica's record. If the guest cannot start here for lack of
+   * a disk, the replica stays one, and the disks on the failed node keep their names.
    */
-  boolean takeOver(VmId guest, VmConfig config, Holding kept, Point whole)
+  void takeOver(VmId guest, VmConfig config, Holding kept, Point whole)
       throws IOException, InterruptedException {
     ReplicaCatalogs catalogs = store.catalogs();
     LocalDisks disks = catalogs.lookup().disks(config.text());
@@ -70,24 +77,28 @@ record ReplicaTakeover(
       }
     }
     if (!sameGuest) {
-      return true;
+      holdings.remove(guest);
+      return;
     }
     if (!migrated && arrived && lacksDisk(guest, disks, listed)) {
-      return false;
+      return;
     }
+    List<CopiedDisk> continued = new ArrayList<>();
     for (CopiedDisk disk : kept.disks()) {
       String volume = disk.volume().toString();
       if (disks.disk(volume).isEmpty()) {
         // It may have been moved or reassigned, and this may be its only copy now.
         keepRemoved(guest, disk.volume());
       } else if (arrived && listed.filter(point -> catalog.holds(point, volume)).isPresent()) {
-        String identity = Objects.requireNonNull(catalog.disks().get(volume), volume);
-        trackChanges(guest, kept.job(), whole, identity, disk);
+        continued.add(disk);
       }
     }
     log.info("VM {} continues here from its recovery point {}", guest, whole.seconds());
     if (!migrated) {
       noteAbandoned(guest, config, catalog, disks);
+      if (failedNode(catalog).isPresent()) {
+        catalogs.unpublish(failedNode(catalog).get(), guest);
+      }
       dropWhatStayedBehind(guest, config, disks, failedNode(catalog).isPresent());
       try {
         CloudInit.allocateMissing(storages, guest, config);
@@ -99,7 +110,12 @@ record ReplicaTakeover(
     var unused =
         catalogs.change(
             guest, now -> now.resumedFrom(node, sequence, whole.seconds()).ownedBy(node));
-    return true;
+    holdings.remove(guest);
+    // Last, because it writes to the files: a repeated takeover would find them modified.
+    for (CopiedDisk disk : continued) {
+      String identity = Objects.requireNonNull(catalog.disks().get(disk.volume().toString()));
+      trackChanges(guest, kept.job(), whole, identity, disk);
+    }
   }
 
   /** Whether a drive's volume is missing here; the catalog then says so, too. */
@@ -230,7 +246,15 @@ record ReplicaTakeover(
     if (abandoned.guest().isEmpty()) {
       store.read(guest).map(GuestDisks::references).ifPresent(attached::addAll);
     }
-    for (String name : abandoned.volumes()) {
+    Set<String> names = new TreeSet<>(abandoned.volumes());
+    if (!abandoned.guest().isEmpty()) {
+      try {
+        names.addAll(unnamed(guest));
+      } catch (IOException unlisted) { // a broken storage must not keep the guest from this node
+        log.warn("VM {}: cannot look for more of its disks: {}", guest, unlisted.getMessage());
+      }
+    }
+    for (String name : names) {
       try {
         VolumeId volume = VolumeId.parse(name);
         boolean replica = kept.disks().stream().anyMatch(disk -> disk.volume().equals(volume));
@@ -248,6 +272,22 @@ record ReplicaTakeover(
         log.warn("VM {}: '{}' keeps its name: {}", guest, name, stays.getMessage());
       }
     }
+  }
+
+  /**
+   * This node's volumes of the guest that it names no more, as after a line was deleted by hand.
+   */
+  private List<String> unnamed(VmId guest) throws IOException {
+    VolumeUsage usage = storages.usage();
+    List<String> names = new ArrayList<>();
+    for (VolumeId volume : storages.localVolumes(guest)) {
+      // The name counts on any node: its directory may be one that this node sees, too.
+      boolean named = usage.fileNames().contains(volume.name().replaceFirst(".*/", ""));
+      if (!named && !ReplicaNames.isReserved(volume)) {
+        names.add(volume.own().toString());
+      }
+    }
+    return names;
   }
 
   /** A replica that is newer than the point from which its guest went on is never overwritten. */

@@ -8,6 +8,7 @@ import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.Moment;
 import org.quorate.guest.blocks.SentDisk;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -89,7 +90,8 @@ public final class Replication {
     boolean begun = false;
     try {
       at.replicas().takeOver(vmid);
-      begun = at.config(vmid).get("lock").isEmpty();
+      VmConfig config = at.config(vmid);
+      begun = config.get("lock").isEmpty() && Snapshots.unfinishedRollback(config).isEmpty();
     } finally {
       if (!begun) {
         held.close();
@@ -156,7 +158,7 @@ public final class Replication {
     return catalogs()
         .lookup()
         .of(vmid, at.settings().node())
-        .flatMap(GuestReplicas::migrationObstacle)
+        .flatMap(replicas -> GuestReplicas.snapshotObstacle(replicas.disks()))
         .map(
             why ->
                 "VM "

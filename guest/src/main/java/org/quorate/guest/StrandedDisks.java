@@ -20,7 +20,7 @@ record StrandedDisks(Workplace at) {
   void release(VmId vmid, Collection<VolumeId> volumes) throws IOException {
     List<String> stranded = new ArrayList<>();
     for (VolumeId volume : volumes) {
-      if (isStranded(volume)) {
+      if (isStranded(vmid, volume)) {
         stranded.add(volume.own().toString());
       }
     }
@@ -29,12 +29,12 @@ record StrandedDisks(Workplace at) {
     }
   }
 
-  private boolean isStranded(VolumeId volume) throws IOException {
+  private boolean isStranded(VmId vmid, VolumeId volume) throws IOException {
     if (at.storages().config().storage(volume.storage()).filter(one -> !one.shared()).isEmpty()) {
       return false;
     }
-    try {
-      return at.storages().find(volume).isEmpty();
+    try { // After an incomplete failover this node has only a replica.
+      return at.replicas().has(vmid) || at.storages().find(volume).isEmpty();
     } catch (InvalidInput notOnThisNode) {
       return true;
     } catch (IOException damaged) { // it exists, and must remain removable

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,8 @@ import org.quorate.guest.replication.Point;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.model.replication.ReplicaTimes;
 import org.quorate.testing.Suite;
 
 /** A replica belongs to one guest and its present disks, whatever ids and names are reused. */
@@ -350,6 +353,90 @@ class ReplicaIdentityTest extends ReplicaScenario {
 
     assertThat(files(NODE1)).hasSize(1);
     holds(conflictCopy(NODE1), "-P 7 0 64k");
+  }
+
+  @Test
+  void aTakeoverThatFailsHalfwayCanBeRepeated() throws Exception {
+    replicated();
+    giveToNode2();
+    Path notes = Files.createFile(dir.resolve("pve/nodes/node1/abandoned-disks"));
+    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+        .isInstanceOf(IOException.class);
+    Files.delete(notes);
+
+    destination.start(VM, false, Progress.SILENT);
+
+    destination.stop(VM, false, Progress.SILENT);
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+  }
+
+  @Test
+  void aModifiedReplicaThatAnotherGuestUsesIsNotTakenOver() throws Exception {
+    replicated();
+    Path rescue = dir.resolve("pve/nodes/node2/qemu-server/101.conf");
+    Files.writeString(rescue, "scsi1: " + file(NODE2, DISK) + "\n");
+    fill(file(NODE2, DISK), "-P 9 0 64k");
+    giveToNode2();
+
+    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+        .hasMessageContaining("scsi1 of VM 101");
+    Files.delete(rescue);
+  }
+
+  @Test
+  void disksOfAnUnfinishedRollbackAreNotReplicatedAfterAnUnlock() throws Exception {
+    replicated();
+    fill(file(NODE1, DISK), "-P 9 0 64k");
+    Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    String before = Files.readString(config);
+    Files.writeString(config, before + "\n[one]\nsnapstate: rollback\n");
+
+    assertThat(source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress)).isEmpty();
+
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+    assertThat(replicaOn(NODE2)).isNotEqualTo("OK");
+    Files.writeString(config, before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noDiskKeepsItsNameOnTheFailedNodeAfterAnIncompleteFailover(boolean destroy)
+      throws Exception {
+    replicated();
+    set(source, "scsi1", NEW_DISK);
+    giveToNode2();
+
+    if (destroy) {
+      destination.destroy(VM, false, false, progress);
+    } else {
+      Path config = dir.resolve("pve/nodes/node2/qemu-server/100.conf");
+      Files.writeString(config, Files.readString(config).replaceFirst("scsi1: .*\n", ""));
+      destination.start(VM, false, Progress.SILENT);
+      destination.stop(VM, false, Progress.SILENT);
+    }
+    source.replication().cleanUp();
+
+    assertThat(files(NODE1)).hasSize(2).allMatch(name -> name.contains("conflict"));
+  }
+
+  @Test
+  void whatTheFailedNodePublishedDoesNotSupersedeTheCatalog() throws Exception {
+    set(source, "scsi0", NEW_DISK);
+    sync(source, 1, NODE3);
+    long older = Instant.now().getEpochSecond();
+    Awaitility.await().until(() -> Instant.now().getEpochSecond() > older);
+    copy(source, NODE2);
+    ReplicaCatalog before = source.replication().catalogs().read(VM).orElseThrow();
+    long seconds = before.replica(NODE2).orElseThrow().seconds();
+    Files.writeString(
+        dir.resolve("pve").resolve(ReplicaTimes.path(NODE1)),
+        ReplicaTimes.text(List.of(new ReplicaTimes.Replica("100-0", NODE2, seconds))));
+    giveToNode2();
+
+    set(destination, "name", "moved");
+
+    assertThat(destination.replication().register(VM).orElseThrow().guest())
+        .isEqualTo(before.guest());
   }
 
   private void sync(Guests from, int job, NodeName to) throws Exception {

@@ -90,5 +90,6 @@ record JobStatus(Section job, JobState state, Optional<GuestReplicas> replicas) 
                 row.putIfAbsent(
                     replica.isOutdated() ? "error" : "warning",
                     "no failover to this replica: " + replica.gapsText()));
+    replicas.flatMap(GuestReplicas::imageWarning).ifPresent(why -> row.putIfAbsent("warning", why));
   }
 }

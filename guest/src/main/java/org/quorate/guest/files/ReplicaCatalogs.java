@@ -170,13 +170,18 @@ public final class ReplicaCatalogs {
           for (NodeName holder : points.stream().map(RecoveryPoint::node).distinct().toList()) {
             notes.markObsolete(holder, vmid);
           }
-          List<ReplicaTimes.Replica> told = published(node);
-          var others = told.stream().filter(one -> !one.guest().equals(vmid)).toList();
-          if (others.size() < told.size()) {
-            replace(etcPve.resolve(ReplicaTimes.path(node)), ReplicaTimes.text(others));
-          }
+          unpublish(node, vmid);
           Files.deleteIfExists(etcPve.resolve(ReplicaCatalog.path(vmid)));
         });
+  }
+
+  /** Removes what a node published of a guest that it no longer has. */
+  public void unpublish(NodeName source, VmId vmid) throws IOException {
+    List<ReplicaTimes.Replica> told = published(source);
+    var others = told.stream().filter(one -> !one.guest().equals(vmid)).toList();
+    if (others.size() < told.size()) {
+      replace(etcPve.resolve(ReplicaTimes.path(source)), ReplicaTimes.text(others));
+    }
   }
 
   private Optional<String> config(VmId vmid) throws IOException {

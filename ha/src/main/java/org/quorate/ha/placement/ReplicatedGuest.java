@@ -169,7 +169,13 @@ public record ReplicatedGuest(
   ReplicatedGuest failedOverTo(NodeName node) {
     LocalDisks disks = replicas.disks();
     LocalDisks withoutSnapshots =
-        new LocalDisks(disks.disks(), disks.generation(), disks.createdSeconds(), false, List.of());
+        new LocalDisks(
+            disks.disks(),
+            disks.generation(),
+            disks.createdSeconds(),
+            false,
+            List.of(),
+            disks.images());
     return on(node, withoutSnapshots, new TreeMap<>(replicas.replicas()));
   }
 

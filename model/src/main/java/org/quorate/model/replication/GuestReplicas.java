@@ -74,12 +74,23 @@ public record GuestReplicas(
     return !disks.required().isEmpty();
   }
 
-  /** Why the guest cannot migrate to any replica, with the remedy; failover still works. */
+  /** Why the guest cannot migrate to any replica, with the remedy. */
   public Optional<String> migrationObstacle() {
-    return snapshotObstacle(disks);
+    return snapshotObstacle(disks).or(this::imageWarning);
   }
 
-  /** As {@link #migrationObstacle()}, for any guest. */
+  /** About CD images on local storage; whether another node has the same file is not known. */
+  public Optional<String> imageWarning() {
+    return disks.images().stream()
+        .findFirst()
+        .map(
+            key ->
+                key
+                    + " has a CD image on local storage, which is not replicated, and a failover"
+                    + " fails on a node without that file: eject it");
+  }
+
+  /** The part of {@link #migrationObstacle()} that is about snapshots, for any guest. */
   public static Optional<String> snapshotObstacle(LocalDisks disks) {
     return disks.snapshots().isEmpty()
         ? Optional.empty()

@@ -25,13 +25,15 @@ import org.quorate.model.config.PropertyString;
  * @param createdSeconds the guest's creation time; 0 if the configuration has none
  * @param rewriting whether an operation is replacing the disks' contents under the same names
  * @param snapshots those that include a local disk; replicas do not hold them
+ * @param images the keys of CD drives with an image on local storage, which is not replicated
  */
 public record LocalDisks(
     List<Disk> disks,
     String generation,
     long createdSeconds,
     boolean rewriting,
-    List<String> snapshots) {
+    List<String> snapshots,
+    List<String> images) {
   /** The {@code snapstate} of a snapshot that stayed on the failed node in a failover. */
   public static final String LOST = "lost";
 
@@ -72,6 +74,7 @@ public record LocalDisks(
   public LocalDisks {
     disks = List.copyOf(disks);
     snapshots = List.copyOf(snapshots);
+    images = List.copyOf(images);
   }
 
   /**
@@ -113,8 +116,38 @@ public record LocalDisks(
         disks,
         FileDigest.of(origin.getBytes(StandardCharsets.UTF_8)).substring(0, GENERATION_LENGTH),
         created,
-        List.of("rollback", "create").contains(main.getOrDefault("lock", "")),
-        snapshots);
+        List.of("rollback", "create").contains(main.getOrDefault("lock", ""))
+            || sections.values().stream().anyMatch(one -> "rollback".equals(one.get("snapstate"))),
+        snapshots,
+        main.entrySet().stream()
+            .filter(one -> DRIVE.matcher(one.getKey()).matches())
+            .filter(one -> isLocalImage(one.getValue(), shared))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList());
+  }
+
+  private static boolean isLocalImage(String value, Predicate<String> shared) {
+    try {
+      PropertyString drive = PropertyString.parse(value, "file");
+      String file = file(drive);
+      int colon = file.indexOf(':');
+      return isCd(drive)
+          && !SEED.matcher(file).matches()
+          && !file.startsWith("/")
+          && colon > 0
+          && !shared.test(file.substring(0, colon));
+    } catch (InvalidInput unreadable) {
+      return false;
+    }
+  }
+
+  private static String file(PropertyString drive) {
+    return drive.get("file").or(() -> drive.get("volume")).orElse("");
+  }
+
+  private static boolean isCd(PropertyString drive) {
+    return drive.get("media").filter("cdrom"::equals).isPresent();
   }
 
   /** The disk with that volume. */
@@ -164,8 +197,8 @@ public record LocalDisks(
     } catch (InvalidInput unreadable) {
       return Optional.empty(); // the guest starts on no node with this line
     }
-    String file = drive.get("file").or(() -> drive.get("volume")).orElse("");
-    if (drive.get("media").filter("cdrom"::equals).isPresent() || SEED.matcher(file).matches()) {
+    String file = file(drive);
+    if (isCd(drive) || SEED.matcher(file).matches()) {
       return Optional.empty();
     }
     if (file.startsWith("/")) {

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.model.NodeName;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.replication.LocalDisks.Disk;
 import org.quorate.model.replication.LocalDisks.Use;
@@ -67,6 +69,21 @@ class LocalDisksTest {
                 EVERYTHING.strip(),
                 EVERYTHING.replace("scsi0:", "SCSI0 :").replace("[PENDING]", "[pending]")))
         .allSatisfy(text -> assertThat(of(text)).isEqualTo(of(EVERYTHING)));
+  }
+
+  @Test
+  void aLocalCdImageKeepsTheGuestFromMigrating() {
+    LocalDisks disks =
+        of(
+            """
+            ide0: tank:vm-100-cloudinit,media=cdrom
+            ide1: none,media=cdrom
+            ide2: tank:iso/debian.iso,media=cdrom
+            scsi0: tank:vm-100-disk-0
+            """);
+    assertThat(disks.images()).containsExactly("ide2");
+    assertThat(new GuestReplicas(new NodeName("node1"), disks, new TreeMap<>()).migrationObstacle())
+        .hasValueSatisfying(why -> assertThat(why).startsWith("ide2 ").endsWith("eject it"));
   }
 
   @Test

@@ -9,7 +9,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.storage.VolumeId;
 
 /** Names for volumes that stand beside a disk. They never equal the disk's own name. */
-final class ReplicaNames {
+public final class ReplicaNames {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
   private static final Pattern OWNED = Pattern.compile("(.*/|)(vm|base)-([0-9]+)-([^/]+)");
@@ -25,6 +25,11 @@ final class ReplicaNames {
   /** Keeps content that would otherwise be overwritten. */
   static VolumeId conflict(VolumeId volume, LocalDateTime time) {
     return named(volume, "conflict-" + TIME.format(time));
+  }
+
+  /** Whether it is a conflict copy, or receives a replica. */
+  public static boolean isReserved(VolumeId volume) {
+    return volume.name().matches("(.*/)?vm-[0-9]+-(arriving-replica|conflict)-.*");
   }
 
   private static VolumeId named(VolumeId volume, String word) {
