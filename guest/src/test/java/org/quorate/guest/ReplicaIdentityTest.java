@@ -17,7 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.blocks.FailingTargets;
+import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.nodes.Arrival;
+import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -437,6 +441,49 @@ class ReplicaIdentityTest extends ReplicaScenario {
 
     assertThat(destination.replication().register(VM).orElseThrow().guest())
         .isEqualTo(before.guest());
+  }
+
+  @Test
+  void aReplicaIsNotRemovedWhileItsGuestMigrates() throws Exception {
+    replicated();
+    Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    String before = Files.readString(config);
+    Files.writeString(config, "lock: migrate\n" + before);
+
+    assertThatThrownBy(() -> source.replication().remove(VM, NODE2))
+        .hasMessageContaining("is being migrated");
+
+    Files.writeString(config, before);
+    assertThat(replicaOn(NODE2)).isEqualTo("OK");
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+  }
+
+  @Test
+  void aLateCompletionOfAnEarlierSyncDoesNotApplyTheOneThatIsArriving() throws Exception {
+    replicated();
+    Holding kept = destination.replication().holding(VM);
+    Point earlier = kept.replica().whole().orElseThrow();
+    CopiedDisk disk = kept.disks().getFirst();
+    Point next = new Point("0123456789abcdef", earlier.seconds() + 1);
+    var empty = new CopiedDisk(disk.volume(), disk.format(), disk.bytes(), Basis.NOTHING);
+    destination
+        .replication()
+        .open(new Arrival(VM, NODE1, 0, next, List.of(empty)), Optional.empty());
+
+    destination.replication().complete(VM, earlier);
+    destination.replication().keep(VM, next);
+
+    assertThat(destination.replication().holding(VM).replica().whole()).contains(earlier);
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+  }
+
+  @Test
+  void anEmptiedTpmStateIsNoReplica() throws Exception {
+    set(source, "tpmstate0", "own:1,version=v2.0");
+    copy(source, NODE2);
+    Files.write(file(NODE2, "vm-100-disk-0.raw"), new byte[0]);
+
+    assertThat(bases(destination)).isEmpty();
   }
 
   private void sync(Guests from, int job, NodeName to) throws Exception {

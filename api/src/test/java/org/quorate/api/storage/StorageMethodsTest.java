@@ -98,6 +98,32 @@ class StorageMethodsTest {
   }
 
   @Test
+  void backupsAreNotPrunedWhereTheContentLacksThem() throws IOException {
+    Path dump = Files.createDirectories(dir.resolve("data/dump"));
+    Path older = Files.createFile(dump.resolve("vzdump-qemu-101-2020_01_01-00_00_00.tar"));
+    Files.createFile(dump.resolve("vzdump-qemu-101-2020_01_02-00_00_00.tar"));
+    Path storages = dir.resolve("pve/storage.cfg");
+    Files.writeString(storages, Files.readString(storages).replace(",backup", ""));
+
+    var reply = client.send("DELETE", LOCAL + "/prunebackups?prune-backups=keep-last%3D1", null);
+
+    assertThat(reply.reason()).contains("its content lacks 'backup'");
+    assertThat(older).exists();
+  }
+
+  @Test
+  void aDiskCanBeActivatedAndReleased() {
+    Object volume = client.send("POST", LOCAL + "/content", "vmid=101&filename=&size=1024").data();
+    for (String active : List.of("1", "0")) {
+      var reply =
+          client.send("POST", LOCAL + "/activation", "volume=" + volume + "&active=" + active);
+      assertThat(reply.status()).as(reply.reason()).isEqualTo(200);
+    }
+    assertThat(client.send("POST", LOCAL + "/activation", "volume=other:x&active=1").status())
+        .isEqualTo(400);
+  }
+
+  @Test
   void aFileIsSentToTheOtherNode() {
     var reply = upload(form("a.iso", "abc", sum(SHA1_OF_ABC).split("\0")));
     assertThat(reply.body()).contains(":imgcopy::root@pam:");
