@@ -48,18 +48,10 @@
       <activation>
         <property><name>suite</name></property>
       </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <!-- On a host of its own: bridges, ports and processes have fixed names. -->
-              <jvm>${project.basedir}/../laboratory/src/test/own-host/bin/java</jvm>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <!-- Surefire's JVM, on a host of its own: bridges, ports and processes have fixed names. -->
+        <jvm>${project.basedir}/../laboratory/src/test/own-host/bin/java</jvm>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -102,10 +102,10 @@ suite_disk_moves() {
 }
 
 suite_rbd() {
-  prepare unit ceph
+  prepare lab ceph
   stage "the storage contract on a real RBD pool" test_classes \
     storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/storage/src/test/with-ceph/bin/java"
-  stage "destroying real Ceph pools" tagged_tests rbd -Djvm="$PWD/storage/src/test/with-ceph/bin/java"
+  stage "saved memory on, and destroying of, real Ceph pools" tagged_tests rbd -Djvm="$PWD/storage/src/test/with-ceph/bin/java"
 }
 
 suite_ceph() {

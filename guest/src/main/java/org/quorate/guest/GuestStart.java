@@ -162,7 +162,10 @@ final class GuestStart {
 
   private Optional<SavedState> saved(VolumeId volume) throws IOException, InterruptedException {
     at.storages().activate(volume);
-    SavedState state = SavedState.read(at.storages().path(volume));
+    SavedState state;
+    try (VolumeFile file = VolumeFile.of(at, volume)) {
+      state = SavedState.read(file.path());
+    }
     Set<String> missing =
         CpuFlags.missing(state.cpuFlags(), CpuFlags.of(Files.readString(Path.of("/proc/cpuinfo"))));
     if (!missing.isEmpty()) {
@@ -181,7 +184,9 @@ final class GuestStart {
     try (NewDisks gone = NewDisks.of(at, vmid)) {
       progress.line("loading the VM's memory from '" + volume + "'");
       at.storages().activate(volume); // a first attempt to start may have deactivated it
-      hibernation.wake(vmid, state, at.storages().path(volume));
+      try (VolumeFile file = VolumeFile.of(at, volume)) {
+        hibernation.wake(vmid, state, file.path());
+      }
       VmConfig config = Hibernation.awake(at.config(vmid));
       gone.replace(List.of(volume));
       at.store().write(vmid, config);

@@ -163,9 +163,9 @@ final class Hibernation {
       throws IOException, InterruptedException {
     progress.line("saving the VM's memory to '" + room.volume() + "'");
     at.storages().activate(room.volume());
-    try (QmpClient qmp = at.qmp(vmid)) {
-      Path volume = at.storages().path(room.volume());
-      long bytes = save(vmid, qmp, room.hardware(), room.cpuFlags(), volume);
+    try (VolumeFile file = VolumeFile.of(at, room.volume());
+        QmpClient qmp = at.qmp(vmid)) {
+      long bytes = save(vmid, qmp, room.hardware(), room.cpuFlags(), file.path());
       progress.line("saved " + (bytes >> 20) + " MiB");
     } finally {
       DiskCopy.deactivate(at, room.volume());
