@@ -184,13 +184,14 @@ final class GuestStart {
     try (NewDisks gone = NewDisks.of(at, vmid)) {
       progress.line("loading the VM's memory from '" + volume + "'");
       at.storages().activate(volume); // a first attempt to start may have deactivated it
+      VmConfig config;
       try (VolumeFile file = VolumeFile.of(at, volume)) {
         hibernation.wake(vmid, state, file.path());
+        config = Hibernation.awake(at.config(vmid));
+        gone.replace(List.of(volume));
+        at.store().write(vmid, config);
+        awake = true;
       }
-      VmConfig config = Hibernation.awake(at.config(vmid));
-      gone.replace(List.of(volume));
-      at.store().write(vmid, config);
-      awake = true;
       gone.keepAndFree(progress);
       return config;
     } finally {

@@ -94,6 +94,10 @@ final class KeptReplicas {
       try {
         followNotes(guest);
         verify(guest);
+      } catch (InvalidInput cannotBeRenamed) { // it stays in the record, but must not be promised
+        log.warn("VM {}: {}", guest, cannotBeRenamed.getMessage());
+        Holding kept = holdings.read(guest);
+        return new Holding(kept.job(), kept.replica(), intact(guest, kept), kept.arriving());
       } finally {
         turn.unlock();
       }
@@ -124,12 +128,27 @@ final class KeptReplicas {
    */
   private void verify(VmId guest) throws IOException, InterruptedException {
     Holding kept = holdings.read(guest);
+    List<CopiedDisk> intact = intact(guest, kept);
+    if (intact.size() < kept.disks().size()) {
+      drop(guest);
+      for (CopiedDisk disk : kept.disks()) {
+        if (!intact.contains(disk) && files.isAvailable(disk)) {
+          files.keepAsConflict(disk.volume(), "it was modified after the last sync");
+        }
+      }
+      Holding now = holdings.read(guest);
+      holdings.write(guest, new Holding(now.job(), now.replica(), intact, List.of()));
+    }
+  }
+
+  private List<CopiedDisk> intact(VmId guest, Holding kept) throws IOException {
     Optional<Point> whole = kept.replica().whole();
     if (whole.isEmpty() || kept.replica().phase() == Phase.COMPLETE) {
-      return;
+      return kept.disks();
     }
     if (store.read(guest).filter(MigrationSource::hasLocked).isPresent()) {
-      return; // it was checked a moment ago, and the guest may have written to it since
+      return kept
+          .disks(); // it was checked a moment ago, and the guest may have written to it since
     }
     // The QEMU and the TPM of an incoming migration have the files open.
     boolean inUse = integrity.isInUse(guest);
@@ -141,16 +160,7 @@ final class KeptReplicas {
         log.warn("VM {}: its replica '{}' is gone or was modified", guest, disk.volume());
       }
     }
-    if (intact.size() < kept.disks().size()) {
-      drop(guest);
-      for (CopiedDisk disk : kept.disks()) {
-        if (!intact.contains(disk) && files.isAvailable(disk)) {
-          files.keepAsConflict(disk.volume(), "it was modified after the last sync");
-        }
-      }
-      Holding now = holdings.read(guest);
-      holdings.write(guest, new Holding(now.job(), now.replica(), intact, List.of()));
-    }
+    return intact;
   }
 
   /** Acts on what other nodes noted while this one may have been offline. */

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -187,6 +188,7 @@ public final class Restores {
     SortedMap<String, String> values = new TreeMap<>(saved.values());
     values.keySet().removeAll(NOT_RESTORED);
     values.keySet().removeIf(key -> key.startsWith("unused"));
+    List<VolumeId> doubtful = new ArrayList<>(); // they may be the disks that the backup lacks
     for (Drive drive : Drive.in(values)) {
       BackupArchive.Entry entry = disks.get(drive.key());
       Optional<VolumeId> was = drive.volume();
@@ -205,6 +207,7 @@ public final class Restores {
         values.put(drive.key(), drive.allocated(made.id(), made.size()).toString());
       } else if (!drive.cdrom() && (was.isEmpty() || !old.hasExcluded(drive.key(), was.get()))) {
         values.remove(drive.key());
+        was.filter(old.volumes()::contains).ifPresent(doubtful::add);
         progress.warn(drive.key() + " ('" + drive + "') is not in the backup and was left out");
       }
     }
@@ -216,7 +219,11 @@ public final class Restores {
     generation.ifPresent(
         id ->
             values.put("vmgenid", Flag.parse(id).orElse(true) ? UUID.randomUUID().toString() : id));
-    return VmConfig.empty().withValues(values).withDescription(saved.description());
+    VmConfig restored = VmConfig.empty().withValues(values).withDescription(saved.description());
+    for (VolumeId volume : doubtful) {
+      restored = GuestDisks.withUnused(restored, volume);
+    }
+    return restored;
   }
 
   private StorageId target(String key, VolumeId was, Wish wish) throws IOException {

@@ -25,7 +25,9 @@ final class SlowRemoval {
    * @return false if the volume has lost its name and is still being zeroed
    */
   static boolean free(Storages storages, VolumeId volume) throws IOException {
-    if (!storages.definition(volume.storage()).type().equals("lvm")) {
+    // The name of a missing volume is no sign of progress, and may be given to a new disk.
+    if (!storages.definition(volume.storage()).type().equals("lvm")
+        || storages.find(volume).isEmpty()) {
       storages.free(volume);
       return true;
     }

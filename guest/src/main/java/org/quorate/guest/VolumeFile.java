@@ -9,12 +9,15 @@ import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.qemu.Image;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An active raw volume as a path that this process can open. One that only QEMU reaches, such as an
  * RBD image, is exported through FUSE until this is closed; fsync then flushes the image.
  */
 final class VolumeFile implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(VolumeFile.class);
   private static final String NODE = "volume";
 
   private final Path path;
@@ -70,10 +73,14 @@ final class VolumeFile implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    if (daemon != null) {
-      daemon.close();
-      Files.deleteIfExists(path);
+  public void close() {
+    try {
+      if (daemon != null) {
+        daemon.close();
+        Files.deleteIfExists(path);
+      }
+    } catch (IOException left) { // whoever wrote has called fsync
+      log.warn("cannot remove the export '{}': {}", path, left.getMessage());
     }
   }
 }

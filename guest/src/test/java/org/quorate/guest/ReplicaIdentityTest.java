@@ -380,6 +380,9 @@ class ReplicaIdentityTest extends ReplicaScenario {
     Path rescue = dir.resolve("pve/nodes/node2/qemu-server/101.conf");
     Files.writeString(rescue, "scsi1: " + file(NODE2, DISK) + "\n");
     fill(file(NODE2, DISK), "-P 9 0 64k");
+    assertThatThrownBy(() -> source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress))
+        .hasMessageContaining("scsi1 of VM 101");
+    assertThat(replicaOn(NODE2)).isEqualTo("scsi0 is not in the replica");
     giveToNode2();
 
     assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))

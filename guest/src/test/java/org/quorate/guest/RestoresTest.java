@@ -220,6 +220,8 @@ class RestoresTest {
 
     node.restore(archive, VM);
 
-    assertThat(node.guests.config(VM).values()).doesNotContainKey("scsi1");
+    assertThat(node.guests.config(VM).values())
+        .doesNotContainKey("scsi1")
+        .containsEntry("unused0", excluded.toString());
   }
 }

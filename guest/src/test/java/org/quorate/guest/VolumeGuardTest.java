@@ -296,18 +296,19 @@ class VolumeGuardTest {
 
   @ParameterizedTest
   @CsvSource({
-    "none, '', images",
-    "images, 'base san:0.0.1.scsi-36001405e6f', holds storage 'group'"
+    "none, '', san:0.0.1.scsi-36001405e6f, images",
+    "images, 'base san:0.0.1.scsi-36001405e6f', san:0.0.1.scsi-36001405e6f, holds storage 'group'",
+    "images, 'base san:0.0.1.scsi-36001405e6f', san:lun1, holds storage 'group'",
+    "images, 'base san:0.0.1.scsi-36001405e6f', san:0.0.1, holds storage 'group'"
   })
-  void aLunThatIsNotForGuestsCannotBeAttachedOrStarted(String content, String base, String why)
-      throws Exception {
+  void aLunThatIsNotForGuestsCannotBeAttachedOrStarted(
+      String content, String base, String lun, String why) throws Exception {
     append(
         dir.resolve("pve/storage.cfg"),
         "iscsi: san\n\tportal 127.0.0.1\n\ttarget iqn.2026-01.example:store\n\tcontent %s\n\n"
                 .formatted(content)
             + "lvm: group\n\tvgname group\n\t"
             + base);
-    String lun = "san:0.0.1.scsi-36001405e6f";
 
     assertThatThrownBy(
             () -> node.guests.set(VM, ConfigChange.set(Map.of("scsi1", lun)), Progress.SILENT))

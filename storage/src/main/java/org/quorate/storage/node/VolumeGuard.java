@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.Storage;
@@ -16,6 +18,10 @@ import org.quorate.storage.usage.VolumeUsage;
 /** Refuses to free, rename or overwrite a volume that a guest or a linked clone depends on. */
 record VolumeGuard(Storages storages) {
   static final Predicate<Reference> NO_EXEMPTION = reference -> false;
+
+  /** {@code STORAGE:lunN} or {@code STORAGE:CHANNEL.ID.N[.WWID]}. */
+  private static final Pattern LUN =
+      Pattern.compile("([^:]+):(?:lun|[0-9]+\\.[0-9]+\\.)([0-9]{1,9})(?:\\.(.+))?");
 
   /** The owner's configuration gets the new name from the caller; no other reference does. */
   void requireRenamable(VolumeId volume) throws IOException {
@@ -48,9 +54,7 @@ record VolumeGuard(Storages storages) {
       return;
     }
     for (StorageDefinition group : storages.config().storages()) {
-      // A LUN's name ends with its world-wide id, under whichever storage it is listed.
-      String base = group.option("base").orElse("");
-      if (!base.isEmpty() && wwid(base).equals(wwid(volume.toString()))) {
+      if (group.option("base").isPresent() && isSameLun(group.option("base").get(), volume)) {
         throw new InvalidInput(
             "'%s' holds storage '%s' and cannot be a VM's disk: allocate the disk on '%s'"
                 .formatted(volume, group.id(), group.id()));
@@ -58,8 +62,25 @@ record VolumeGuard(Storages storages) {
     }
   }
 
-  private static String wwid(String lun) {
-    return lun.replaceFirst("^[^:]*:([0-9]+\\.){3}", "");
+  /** By its world-wide id, or by its target and number, under whichever storage and spelling. */
+  private boolean isSameLun(String base, VolumeId volume) throws IOException {
+    Matcher one = LUN.matcher(base);
+    Matcher other = LUN.matcher(volume.toString());
+    if (!one.matches() || !other.matches()) {
+      return false;
+    }
+    boolean sameId = one.group(3) != null && one.group(3).equals(other.group(3));
+    return sameId
+        || Integer.parseInt(one.group(2)) == Integer.parseInt(other.group(2))
+            && target(one.group(1)).equalsIgnoreCase(target(other.group(1)));
+  }
+
+  private String target(String storage) throws IOException {
+    return storages.config().storages().stream()
+        .filter(one -> one.id().value().equals(storage))
+        .flatMap(one -> one.option("target").stream())
+        .findFirst()
+        .orElse(storage);
   }
 
   /** Why the volume must keep its name and content; empty when nobody else depends on it. */
