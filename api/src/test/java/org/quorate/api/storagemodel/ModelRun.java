@@ -59,13 +59,17 @@ final class ModelRun {
                     .mapToObj(generator::command)
                     .iterator());
     Sequence.Result result = Sequence.run(settings, commands, statistics);
-    System.out.printf(
-        "seed %d on %s: %s after %d steps, %d s%n",
-        seed,
-        settings.kind(),
-        result.violation().map(violation -> violation.invariant + " broken").orElse("passed"),
-        result.commands().size(),
-        Duration.ofNanos(System.nanoTime() - began).toSeconds());
+    System.out.println( // one write, so that no log line splits what bin/test-storage-model counts
+        "seed %d on %s: %s after %d steps, %d s"
+            .formatted(
+                seed,
+                settings.kind(),
+                result
+                    .violation()
+                    .map(violation -> violation.invariant + " broken")
+                    .orElse("passed"),
+                result.commands().size(),
+                Duration.ofNanos(System.nanoTime() - began).toSeconds()));
     if (result.violation().isEmpty()) {
       if (Boolean.getBoolean("quorate.model.trace")) {
         System.out.println(String.join("\n", result.transcript()));
