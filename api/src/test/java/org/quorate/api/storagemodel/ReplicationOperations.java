@@ -5,6 +5,8 @@ import static org.quorate.api.storagemodel.Context.options;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,6 +18,7 @@ import org.quorate.api.Verb;
 /** Replication jobs, failover and failback. */
 final class ReplicationOperations {
   private static final String JOBS = "/cluster/replication";
+  private static final int MAX_RUNS = 3;
 
   private ReplicationOperations() {}
 
@@ -77,10 +80,11 @@ final class ReplicationOperations {
           }
           long began = Instant.now().getEpochSecond();
           String path = "/nodes/" + node + "/replication/" + job.id();
-          c.cluster().call(node, Verb.POST, path + "/schedule_now", options());
-          c.cluster().runDueJobs(node, job.id()::equals);
-          if (c.cluster().call(node, Verb.GET, path + "/log", options()) instanceof Page log) {
-            log.rows().forEach(row -> c.cluster().log(node, (String) ((Map<?, ?>) row).get("t")));
+          // A sync yields to other work on the guest, such as the cleanup after an earlier QEMU's
+          // end, and the scheduler repeats it.
+          boolean yielded = true;
+          for (int run = 0; yielded && run < MAX_RUNS; run++) {
+            yielded = run(c, job, path).stream().anyMatch(line -> line.contains("goes first"));
           }
           Object row = c.cluster().call(node, Verb.GET, path + "/status", options());
           Observation.Job after = Observation.Job.of(node, (Map<?, ?>) row);
@@ -112,6 +116,18 @@ final class ReplicationOperations {
         .under(Fault.KILLED_DAEMON, Fault.KILLED_PEER, Fault.UNREACHABLE_PEER)
         .under(Fault.CLOCK_AHEAD, Fault.CONCURRENT_WRITE)
         .mustSucceedIf(supported && c.cluster().nodesOn().equals(TestCluster.NODES));
+  }
+
+  /** Runs the job now, and returns its log. */
+  private static List<String> run(Context c, Observation.Job job, String path) {
+    c.cluster().call(job.node(), Verb.POST, path + "/schedule_now", options());
+    c.cluster().runDueJobs(job.node(), job.id()::equals);
+    List<String> lines = new ArrayList<>();
+    if (c.cluster().call(job.node(), Verb.GET, path + "/log", options()) instanceof Page log) {
+      log.rows().forEach(row -> lines.add((String) ((Map<?, ?>) row).get("t")));
+    }
+    lines.forEach(line -> c.cluster().log(job.node(), line));
+    return lines;
   }
 
   static Optional<Plan> deleteJob(Context c) {
