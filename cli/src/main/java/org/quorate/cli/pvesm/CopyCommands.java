@@ -17,12 +17,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
+import org.quorate.api.storage.ExportedImage;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
-import org.quorate.storage.QcowHeader;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -94,20 +94,12 @@ final class CopyCommands {
         volume,
         path -> {
           try (InputStream in = Files.newInputStream(path)) {
-            requireAlone(format, in.readNBytes(QcowHeader.LENGTH), "'" + volume + "'");
+            ExportedImage.requireAlone(
+                format, in.readNBytes(ExportedImage.HEAD_BYTES), "'" + volume + "'");
           }
           write(session, path, name);
         });
     return 0;
-  }
-
-  /** Without its backing files, a linked clone or a volume chain is only part of a disk. */
-  private static void requireAlone(String format, byte[] start, String what) {
-    if (format.equals("qcow2")) {
-      QcowHeader.parse(start)
-          .orElseThrow(() -> new InvalidInput(what + " is not a qcow2 image"))
-          .requireAlone(what);
-    }
   }
 
   private interface Access {
@@ -183,8 +175,9 @@ final class CopyCommands {
       if (size < 1) {
         throw new InvalidInput("what comes is no export: it has no length");
       }
-      from.mark(QcowHeader.LENGTH);
-      requireAlone(format, from.readNBytes(QcowHeader.LENGTH), "the exported disk");
+      from.mark(ExportedImage.HEAD_BYTES);
+      ExportedImage.requireAlone(
+          format, from.readNBytes(ExportedImage.HEAD_BYTES), "the exported disk");
       from.reset();
       Map<String, String> parameters = new LinkedHashMap<>();
       parameters.put("vmid", vmid);
