@@ -1,0 +1,3 @@
+/** Reading files and streams into memory, always with a size limit. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.model.io;

@@ -1,0 +1,45 @@
+package org.quorate.model.io;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.MalformedInputException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ReadLimitTest {
+  private static final ReadLimit LIMIT = ReadLimit.kibibytes(1);
+
+  @TempDir Path directory;
+
+  @Test
+  void acceptsTheLimitAndRefusesOneByteMore() throws IOException {
+    Path file = Files.write(directory.resolve("file"), new byte[1024]);
+    assertThat(LIMIT.readBytes(file)).hasSize(1024);
+    Files.write(file, new byte[1025]);
+    assertThatThrownBy(() -> LIMIT.readLines(file))
+        .isInstanceOf(TooLargeException.class)
+        .hasMessageContainingAll(file.toString(), "1 KiB");
+  }
+
+  @Test
+  void limitsFilesThatReportNoSize() throws IOException {
+    assertThatThrownBy(() -> LIMIT.readBytes(Path.of("/dev/zero")))
+        .isInstanceOf(TooLargeException.class);
+    assertThat(LIMIT.readString(Path.of("/proc/sys/kernel/pid_max"))).matches("\\d{4,}\n");
+  }
+
+  @Test
+  void behavesLikeTheMethodsOfFiles() throws IOException {
+    Path file = directory.resolve("file");
+    assertThatThrownBy(() -> LIMIT.readString(file)).isInstanceOf(NoSuchFileException.class);
+    Files.writeString(file, "a\r\n\nü\rlast");
+    assertThat(LIMIT.readLines(file)).isEqualTo(Files.readAllLines(file));
+    Files.write(file, new byte[] {(byte) 0xfc});
+    assertThatThrownBy(() -> LIMIT.readString(file)).isInstanceOf(MalformedInputException.class);
+  }
+}
