@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.quorate.model.io.ReadLimit;
 
 /** The methods that clients of Proxmox VE 9.2 know, whether they are answered here or not. */
 public final class KnownMethods {
@@ -68,7 +69,10 @@ public final class KnownMethods {
 
   private static List<Known> read() {
     try (InputStream in = KnownMethods.class.getResourceAsStream("known-methods.tsv")) {
-      String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+      String text =
+          new String(
+              ReadLimit.DEFAULT.readBytes(Objects.requireNonNull(in), "known-methods.tsv"),
+              StandardCharsets.UTF_8);
       List<Known> known = new ArrayList<>();
       for (String line : text.lines().toList()) {
         String[] fields = line.split("\t", -1);

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.ReadLimit;
 
 /** The daemons of this node: their directories, keys and units. */
 public final class Daemons {
@@ -152,7 +153,7 @@ public final class Daemons {
   private boolean mounted(Path directory) throws IOException {
     Path mounts = place.root().resolve("proc/self/mounts");
     return Files.exists(mounts)
-        && Files.readAllLines(mounts).stream()
+        && ReadLimit.DEFAULT.readLines(mounts).stream()
             .anyMatch(line -> line.contains(" " + directory + " "));
   }
 

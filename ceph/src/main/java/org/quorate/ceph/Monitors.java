@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.CephConfig;
+import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;
 
 /** Monitors: a majority of them decides what the cluster is. */
@@ -152,8 +153,8 @@ public final class Monitors {
               "mon",
               "allow *"));
       run(List.of("ceph-authtool", monitors.toString(), "--import-keyring", admin.toString()));
-      Files.writeString(place.monitorKey(), Files.readString(monitors));
-      Files.writeString(place.adminKey(), Files.readString(admin));
+      Files.writeString(place.monitorKey(), ReadLimit.DEFAULT.readString(monitors));
+      Files.writeString(place.adminKey(), ReadLimit.DEFAULT.readString(admin));
     } finally {
       Daemons.delete(scratch);
     }
@@ -187,7 +188,7 @@ public final class Monitors {
         patiently(() -> place.ceph("mon", "getmap", "-o", map.toString()));
       }
       daemons.secret(
-          key, new String(Files.readAllBytes(place.monitorKey()), StandardCharsets.UTF_8));
+          key, new String(ReadLimit.DEFAULT.readBytes(place.monitorKey()), StandardCharsets.UTF_8));
       daemons.own(map);
       daemons.own(scratch);
       List<String> argv = new ArrayList<>(List.of("ceph-mon", "--mkfs", "--id", id));

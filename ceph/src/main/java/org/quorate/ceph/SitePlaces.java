@@ -1,10 +1,10 @@
 package org.quorate.ceph;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import org.quorate.model.config.Sites;
+import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -23,7 +23,7 @@ final class SitePlaces {
   /** Which nodes stand together. */
   Sites sites() throws IOException {
     try {
-      return Sites.parse(Files.readString(place.etcPve().resolve(Sites.PATH)));
+      return Sites.parse(ReadLimit.DEFAULT.readString(place.etcPve().resolve(Sites.PATH)));
     } catch (NoSuchFileException none) {
       return Sites.NONE;
     }

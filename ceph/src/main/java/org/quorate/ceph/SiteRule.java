@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -62,7 +63,7 @@ final class SiteRule {
       Path text = scratch.resolve("text");
       place.ceph("osd", "getcrushmap", "-o", map.toString());
       run("crushtool", "-d", map.toString(), "-o", text.toString());
-      Files.writeString(text, with(Files.readString(text)));
+      Files.writeString(text, with(ReadLimit.DEFAULT.readString(text)));
       run("crushtool", "-c", text.toString(), "-o", map.toString());
       place.ceph("osd", "setcrushmap", "-i", map.toString());
     } finally {

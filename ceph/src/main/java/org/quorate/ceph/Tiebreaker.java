@@ -15,6 +15,7 @@ import java.util.Set;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.CephConfig;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Program;
 import tools.jackson.databind.JsonNode;
 
@@ -50,7 +51,9 @@ public record Tiebreaker(String address) {
       Path map = scratch.resolve("map");
       place.ceph("mon", "getmap", "-o", map.toString());
       return script(
-          place.config(), Files.readAllBytes(place.monitorKey()), Files.readAllBytes(map));
+          place.config(),
+          ReadLimit.DEFAULT.readBytes(place.monitorKey()),
+          ReadLimit.DEFAULT.readBytes(map));
     } finally {
       Daemons.delete(scratch);
     }

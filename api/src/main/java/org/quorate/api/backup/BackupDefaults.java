@@ -1,7 +1,6 @@
 package org.quorate.api.backup;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * A node's defaults for backups, from lines {@code OPTION: value} in /etc/vzdump.conf (vzdump(1)).
@@ -35,7 +35,7 @@ public record BackupDefaults(Map<String, String> options, List<String> warnings)
   public static Source in(Path file) {
     return () -> {
       try {
-        return parse(file.toString(), FileText.of(Files.readAllBytes(file)).text());
+        return parse(file.toString(), FileText.of(ReadLimit.DEFAULT.readBytes(file)).text());
       } catch (NoSuchFileException absent) {
         return NONE;
       }

@@ -12,6 +12,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +50,7 @@ public final class BootStart {
       Files.createDirectories(run);
       Files.writeString(mark, hasLocks(locks) ? DONE : "begun");
     }
-    this.due = !Files.readString(mark).equals(DONE);
+    this.due = !ReadLimit.DEFAULT.readString(mark).equals(DONE);
   }
 
   private static boolean hasLocks(Path locks) throws IOException {
@@ -112,7 +113,8 @@ public final class BootStart {
   private Duration delay() throws IOException {
     try {
       String text =
-          GuestConfig.parse(FileText.of(Files.readAllBytes(nodeConfig)).text()).get(DELAY, "0");
+          GuestConfig.parse(FileText.of(ReadLimit.DEFAULT.readBytes(nodeConfig)).text())
+              .get(DELAY, "0");
       return Duration.ofSeconds(text.matches("[0-9]{1,3}") ? Long.parseLong(text) : 0);
     } catch (NoSuchFileException none) {
       return Duration.ZERO;

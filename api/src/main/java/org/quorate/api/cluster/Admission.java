@@ -26,6 +26,7 @@ import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileDigest;
+import org.quorate.model.io.ReadLimit;
 
 /** The cluster's side of a join: what a new node must know, and letting it in. */
 final class Admission {
@@ -136,7 +137,7 @@ final class Admission {
     try (ClusterLock lock = ClusterLock.take(files.etcPve(), LOCK)) {
       List<String> notes = new ArrayList<>();
       CorosyncConf changed = witness.fit(with(applicant, requireCluster()), notes);
-      byte[] authKey = Files.readAllBytes(files.authKey());
+      byte[] authKey = ReadLimit.DEFAULT.readBytes(files.authKey());
       if (applicant.secret().isPresent()) {
         arrivals.expect(applicant.name(), applicant.secret().get());
       }

@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.quorate.api.cluster.join.OneTimeSecret;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Nodes that were let in and are not there yet. Each is known again by a secret of its own, whose
@@ -29,7 +30,7 @@ final class Arrivals {
   /** Whether this is the node that was let in under the name. */
   boolean isExpected(NodeName node, String secret) throws IOException {
     try {
-      return Files.readString(file(node)).strip().equals(OneTimeSecret.hash(secret));
+      return ReadLimit.DEFAULT.readString(file(node)).strip().equals(OneTimeSecret.hash(secret));
     } catch (NoSuchFileException none) {
       return false;
     }

@@ -16,6 +16,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * What a node brings along when it joins a cluster, whose files take the place of its own: its
@@ -69,7 +70,7 @@ final class Belongings {
       for (Path file : configurations(backup.resolve(kind))) {
         Path place = Files.createDirectories(node().resolve(kind)).resolve(file.getFileName());
         try {
-          Files.write(place, Files.readAllBytes(file), StandardOpenOption.CREATE_NEW);
+          Files.write(place, ReadLimit.DEFAULT.readBytes(file), StandardOpenOption.CREATE_NEW);
           log.line("brought along " + kind + "/" + file.getFileName());
         } catch (FileAlreadyExistsException there) {
           if (!Files.exists(place)) {
@@ -97,12 +98,13 @@ final class Belongings {
 
   private void merge(Path own, TaskLog log) throws IOException {
     Path shared = etcPve.resolve(STORAGES);
-    FileText before = FileText.of(Files.exists(shared) ? Files.readAllBytes(shared) : new byte[0]);
+    FileText before =
+        FileText.of(Files.exists(shared) ? ReadLimit.DEFAULT.readBytes(shared) : new byte[0]);
     SectionConfig cluster = SectionConfig.parse(before.text());
     SectionConfig merged = cluster;
     List<String> added = new ArrayList<>();
     for (Section storage :
-        SectionConfig.parse(FileText.of(Files.readAllBytes(own)).text()).sections()) {
+        SectionConfig.parse(FileText.of(ReadLimit.DEFAULT.readBytes(own)).text()).sections()) {
       if (cluster.section(storage.id()).isEmpty() && !storage.id().equals("local")) {
         merged = merged.with(storage.with("nodes", self.value()));
         added.add(storage.id());

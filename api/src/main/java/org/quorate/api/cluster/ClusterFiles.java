@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The files that make a node a member.
@@ -67,7 +68,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
   Optional<CorosyncConf> conf() throws IOException {
     for (Path file : new Path[] {sharedConf(), localConf()}) {
       if (Files.exists(file)) {
-        return Optional.of(CorosyncConf.parse(Files.readAllBytes(file)))
+        return Optional.of(CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(file)))
             .filter(conf -> !conf.isExample());
       }
     }
@@ -77,7 +78,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
   /** What Corosync itself reads; empty on a node without cluster. */
   Optional<byte[]> local() throws IOException {
     try {
-      return Optional.of(Files.readAllBytes(localConf()));
+      return Optional.of(ReadLimit.DEFAULT.readBytes(localConf()));
     } catch (NoSuchFileException alone) {
       return Optional.empty();
     }
@@ -154,7 +155,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
     if (!Files.exists(conf) || !Files.exists(key)) {
       return false;
     }
-    writeLocal(Files.readAllBytes(conf), Files.readAllBytes(key));
+    writeLocal(ReadLimit.DEFAULT.readBytes(conf), ReadLimit.DEFAULT.readBytes(key));
     return true;
   }
 

@@ -11,6 +11,7 @@ import org.quorate.api.cluster.witness.RestingWitness;
 import org.quorate.api.services.Services;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Makes this node a member of a cluster that let it in, and takes that back. Each step may be done
@@ -83,7 +84,7 @@ final class Membership {
     certificate.make();
     log.line("generated new node certificate");
     try (ClusterLock lock = ClusterLock.take(files.etcPve(), Admission.LOCK)) {
-      CorosyncConf conf = CorosyncConf.parse(java.nio.file.Files.readAllBytes(files.sharedConf()));
+      CorosyncConf conf = CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(files.sharedConf()));
       if (conf.node(self).filter(node -> node.votes() != work.votes()).isPresent()) {
         List<String> notes = new ArrayList<>();
         files.writeShared(

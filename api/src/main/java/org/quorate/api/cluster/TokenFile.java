@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.quorate.api.cluster.join.JoinTokens;
 import org.quorate.api.cluster.join.OneTimeSecret;
+import org.quorate.model.io.ReadLimit;
 
 /** The cluster's tokens for joining, in {@code /etc/pve/priv/quorate-join-tokens}. */
 final class TokenFile {
@@ -64,7 +65,7 @@ final class TokenFile {
 
   private JoinTokens read() throws IOException {
     try {
-      return JoinTokens.parse(Files.readString(file));
+      return JoinTokens.parse(ReadLimit.DEFAULT.readString(file));
     } catch (NoSuchFileException none) {
       return JoinTokens.parse("");
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.locks.ReentrantLock;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * What this node began of making or joining a cluster and did not end, in a file that is on the
@@ -68,7 +69,7 @@ final class Unfinished {
   Optional<Work> work() throws IOException {
     Properties fields = new Properties();
     try {
-      fields.load(new StringReader(Files.readString(file)));
+      fields.load(new StringReader(ReadLimit.DEFAULT.readString(file)));
     } catch (NoSuchFileException none) {
       return Optional.empty();
     } catch (IllegalArgumentException damaged) {

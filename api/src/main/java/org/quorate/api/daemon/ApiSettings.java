@@ -1,12 +1,12 @@
 package org.quorate.api.daemon;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Everything that can differ between a host and a test.
@@ -58,7 +58,7 @@ public record ApiSettings(
 
   /** The host's name up to the first dot, as the kernel has it. */
   public static NodeName hostName() throws IOException {
-    String name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    String name = ReadLimit.DEFAULT.readString(Path.of("/proc/sys/kernel/hostname")).strip();
     return new NodeName(name.split("\\.", 2)[0]);
   }
 

@@ -1,13 +1,13 @@
 package org.quorate.api.daemon;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.quorate.guest.RunningMachines;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,8 @@ final class SharedMemory {
   static int target(Path nodeConfig) throws IOException {
     try {
       String text =
-          GuestConfig.parse(FileText.of(Files.readAllBytes(nodeConfig)).text()).get(TARGET, USUAL);
+          GuestConfig.parse(FileText.of(ReadLimit.DEFAULT.readBytes(nodeConfig)).text())
+              .get(TARGET, USUAL);
       return Integer.parseInt(text.matches("[0-9]{1,2}|100") ? text : USUAL);
     } catch (NoSuchFileException none) {
       return Integer.parseInt(USUAL);

@@ -19,6 +19,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.host.HostCommands;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * {@code /nodes/{node}/disks/directory}: disks with a file system at {@code /mnt/pve/NAME}, mounted
@@ -94,7 +95,7 @@ final class DirectoryMethods implements MethodSet {
 
   private static Map<String, Object> row(Path unit) throws IOException {
     Map<String, String> keys = new LinkedHashMap<>();
-    FileText.of(Files.readAllBytes(unit))
+    FileText.of(ReadLimit.DEFAULT.readBytes(unit))
         .text()
         .lines()
         .map(line -> line.split("=", 2))

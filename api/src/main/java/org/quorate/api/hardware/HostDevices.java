@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The PCI and USB devices of a node, as the kernel shows them.
@@ -98,7 +99,7 @@ public record HostDevices(Path sys, Path names) {
     }
     Path nvidia = sys.resolve("bus/pci/devices").resolve(address).resolve(NVIDIA_TYPES);
     if (Files.exists(nvidia)) {
-      for (String line : Files.readAllLines(nvidia)) {
+      for (String line : ReadLimit.DEFAULT.readLines(nvidia)) {
         Matcher type = NVIDIA_TYPE.matcher(line);
         if (type.matches()) {
           types.add(
@@ -164,7 +165,8 @@ public record HostDevices(Path sys, Path names) {
   /** Devices come and go, and what they say of themselves is in any encoding. */
   private static String word(Path device, String file) throws IOException {
     try {
-      return new String(Files.readAllBytes(device.resolve(file)), StandardCharsets.UTF_8).strip();
+      return new String(ReadLimit.DEFAULT.readBytes(device.resolve(file)), StandardCharsets.UTF_8)
+          .strip();
     } catch (NoSuchFileException none) {
       return "";
     }

@@ -2,12 +2,12 @@ package org.quorate.api.hardware;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * What people call PCI devices, by {@code VENDOR} and {@code VENDOR:DEVICE}. Source: the list that
@@ -33,7 +33,7 @@ record PciNames(Map<String, String> names) {
 
   private static List<String> lines(Path file) throws IOException {
     try {
-      return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+      return new String(ReadLimit.DEFAULT.readBytes(file), StandardCharsets.UTF_8).lines().toList();
     } catch (NoSuchFileException none) {
       return List.of();
     }

@@ -13,6 +13,7 @@ import org.quorate.api.ApiException;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
+import org.quorate.model.io.ReadLimit;
 
 /** Takes a file back to what it was, as a change like any other: it can be taken back too. */
 final class Restoring {
@@ -83,7 +84,7 @@ final class Restoring {
 
   private boolean isNow(String path, byte[] content) {
     try {
-      return Arrays.equals(Files.readAllBytes(etcPve.resolve(path)), content);
+      return Arrays.equals(ReadLimit.DEFAULT.readBytes(etcPve.resolve(path)), content);
     } catch (IOException notThere) {
       return false;
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.api.host.ProcFiles.CpuTicks;
 import org.quorate.api.host.ProcFiles.Traffic;
+import org.quorate.model.io.ReadLimit;
 
 /** Looks at this host. CPU figures are averages between the two last {@link #sample}s. */
 public final class Host {
@@ -185,7 +186,7 @@ public final class Host {
 
   private String text(String file) {
     try {
-      return Files.readString(proc.resolve(file));
+      return ReadLimit.DEFAULT.readString(proc.resolve(file));
     } catch (IOException unreadable) {
       return "";
     }

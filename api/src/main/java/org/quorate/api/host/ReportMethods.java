@@ -1,7 +1,6 @@
 package org.quorate.api.host;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -11,6 +10,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 
 /** {@code /nodes/{node}/report}: what whoever is asked for help wants to know of a node. */
 public final class ReportMethods implements MethodSet {
@@ -89,7 +89,8 @@ public final class ReportMethods implements MethodSet {
 
   private String read(String file) {
     try {
-      String text = FileText.of(Files.readAllBytes(root.resolve(file.substring(1)))).text();
+      String text =
+          FileText.of(ReadLimit.DEFAULT.readBytes(root.resolve(file.substring(1)))).text();
       return text.substring(0, Math.min(text.length(), FILE_MAX))
           .lines()
           .map(

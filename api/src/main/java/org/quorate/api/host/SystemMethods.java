@@ -20,6 +20,7 @@ import org.quorate.api.TextDigest;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 
 /** A node's name servers, hosts file, time zone, and its reboot. */
 public final class SystemMethods implements MethodSet {
@@ -109,7 +110,7 @@ public final class SystemMethods implements MethodSet {
 
   private String text(String name) throws IOException {
     try {
-      return FileText.of(Files.readAllBytes(file(name))).text();
+      return FileText.of(ReadLimit.DEFAULT.readBytes(file(name))).text();
     } catch (NoSuchFileException none) {
       return "";
     }

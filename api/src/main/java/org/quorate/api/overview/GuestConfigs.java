@@ -16,6 +16,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 
 /** The guests that have a configuration, whatever node they belong to. */
@@ -130,7 +131,7 @@ public final class GuestConfigs {
                   + ":(([0-9]+/)?base-[^/,\\s]+/)?"
                   + Pattern.quote(own.name())
                   + "(?=[,\\s]|$)")
-          .matcher(FileText.of(Files.readAllBytes(file)).text())
+          .matcher(FileText.of(ReadLimit.DEFAULT.readBytes(file)).text())
           .find();
     } catch (IOException unreadable) {
       throw EtcPve.unavailable(unreadable);
@@ -140,7 +141,7 @@ public final class GuestConfigs {
   /** The text of datacenter.cfg; empty when there is none. */
   public String datacenterCfg() {
     try {
-      return FileText.of(Files.readAllBytes(etcPve.resolve("datacenter.cfg"))).text();
+      return FileText.of(ReadLimit.DEFAULT.readBytes(etcPve.resolve("datacenter.cfg"))).text();
     } catch (NoSuchFileException absent) {
       return "";
     } catch (IOException e) {
@@ -165,7 +166,7 @@ public final class GuestConfigs {
   }
 
   private static Guest read(NodeName node, Kind kind, VmId id, Path file) throws IOException {
-    String text = FileText.of(Files.readAllBytes(file)).text();
+    String text = FileText.of(ReadLimit.DEFAULT.readBytes(file)).text();
     return new Guest(node, kind, id, GuestConfig.parse(text));
   }
 

@@ -1,7 +1,6 @@
 package org.quorate.api.overview;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import org.quorate.api.overview.GuestConfigs.Kind;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -90,7 +90,7 @@ final class KnownGuests {
     try {
       json =
           JsonMapper.shared()
-              .readValue(Files.readAllBytes(etcPve.resolve(".vmlist")), Object.class);
+              .readValue(ReadLimit.DEFAULT.readBytes(etcPve.resolve(".vmlist")), Object.class);
     } catch (JacksonException other) {
       return null;
     }

@@ -1,7 +1,6 @@
 package org.quorate.api.overview;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +21,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.io.ReadLimit;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -196,7 +196,7 @@ public final class Resources {
   private Map<String, String> haStates() {
     Map<String, String> out = new HashMap<>();
     try {
-      if (JsonMapper.shared().readValue(Files.readString(managerStatus), Object.class)
+      if (JsonMapper.shared().readValue(ReadLimit.DEFAULT.readString(managerStatus), Object.class)
               instanceof Map<?, ?> status
           && status.get("service_status") instanceof Map<?, ?> services) {
         services.forEach(

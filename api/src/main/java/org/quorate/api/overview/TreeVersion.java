@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * {@code /etc/pve/.version}, in which the cluster file system counts the changes of guests, listed
@@ -39,7 +40,7 @@ record TreeVersion(String text) {
     try (InputStream in = Files.newInputStream(file)) {
       int length = in.read(bytes);
       return length == ROOM
-          ? Files.readString(file)
+          ? ReadLimit.DEFAULT.readString(file)
           : new String(bytes, 0, Math.max(0, length), StandardCharsets.UTF_8);
     }
   }

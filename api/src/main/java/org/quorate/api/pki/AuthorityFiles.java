@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The cluster's authority below /etc/pve. While it is renewed, {@code pve-root-ca.pem} holds the
@@ -47,7 +48,7 @@ final class AuthorityFiles {
   }
 
   private List<X509Certificate> all() throws IOException {
-    return Pem.certificates(Files.readString(certificate()), certificate().toString());
+    return Pem.certificates(ReadLimit.DEFAULT.readString(certificate()), certificate().toString());
   }
 
   /** Who signs new ones. */
@@ -90,7 +91,8 @@ final class AuthorityFiles {
     if (!Files.exists(former())) {
       return Optional.empty();
     }
-    X509Certificate old = Pem.certificate(Files.readString(former()), former().toString());
+    X509Certificate old =
+        Pem.certificate(ReadLimit.DEFAULT.readString(former()), former().toString());
     return all.stream().filter(old::equals).findFirst();
   }
 
@@ -103,7 +105,7 @@ final class AuthorityFiles {
   }
 
   private static PrivateKey read(Path key) throws IOException {
-    return Pem.privateKey(Files.readString(key), key.toString());
+    return Pem.privateKey(ReadLimit.DEFAULT.readString(key), key.toString());
   }
 
   /** The cluster's first. */

@@ -28,6 +28,7 @@ import org.quorate.api.access.TicketKeys;
 import org.quorate.api.access.Tickets;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The key files under /etc/pve. A node alone makes all of them; one that joins finds the cluster's
@@ -287,6 +288,6 @@ public final class ClusterKeys {
   }
 
   private static String read(Path file) throws IOException {
-    return Files.readString(file);
+    return ReadLimit.DEFAULT.readString(file);
   }
 }

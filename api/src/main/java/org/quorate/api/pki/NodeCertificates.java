@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
 
 /** A node's certificates as files, and its administrator's own one, which port 8006 shows. */
 public final class NodeCertificates {
@@ -29,7 +30,7 @@ public final class NodeCertificates {
         List.of(keys.authorityCertificate(), keys.certificate(node), ownCertificate())) {
       if (Files.exists(file)) {
         try {
-          rows.add(row(file, Pem.certificate(Files.readString(file), file.toString())));
+          rows.add(row(file, Pem.certificate(ReadLimit.DEFAULT.readString(file), file.toString())));
         } catch (InvalidInput damaged) {
           // Port 8006 does not show it either, and the log says why.
         }
@@ -56,7 +57,7 @@ public final class NodeCertificates {
     if (key.isEmpty() && !Files.exists(ownKey())) {
       throw ApiException.parameter("key", "the node has no key for it yet: give the certificate's");
     }
-    String keyText = key.isPresent() ? key.get() : Files.readString(ownKey());
+    String keyText = key.isPresent() ? key.get() : ReadLimit.DEFAULT.readString(ownKey());
     OwnCertificate own = checked(keyText, certificates);
     StringBuilder chain = new StringBuilder();
     own.chain().forEach(one -> chain.append(Pem.write(one)));

@@ -23,6 +23,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The node's identity in TLS, serving and asking. {@link #reload} takes up new files while
@@ -135,7 +136,7 @@ public final class NodeTls {
   private static Identity read(ClusterKeys keys, NodeName node) throws IOException {
     List<String> stamp = stamp(keys, node);
     return new Identity(
-        Pem.privateKey(Files.readString(keys.key(node)), keys.key(node).toString()),
+        Pem.privateKey(ReadLimit.DEFAULT.readString(keys.key(node)), keys.key(node).toString()),
         keys.readCertificate(node),
         keys.trustedAuthorities(),
         keys.ownCertificate(node),

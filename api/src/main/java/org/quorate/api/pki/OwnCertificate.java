@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,10 @@ record OwnCertificate(PrivateKey key, List<X509Certificate> chain) {
     Path key = files.getLast();
     try {
       return Optional.of(
-          of(Files.readString(key), Files.readString(certificate), certificate.toString()));
+          of(
+              ReadLimit.DEFAULT.readString(key),
+              ReadLimit.DEFAULT.readString(certificate),
+              certificate.toString()));
     } catch (IOException | InvalidInput unusable) {
       LOG.warn("port 8006 keeps the cluster's certificate: {}", unusable.getMessage());
       return Optional.empty();

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.access.TicketKeys;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The keys for tickets, read again when their files change: joining a cluster and the daily
@@ -67,7 +68,7 @@ public final class TicketKeyFiles implements Supplier<TicketKeys> {
     List<String> out = new ArrayList<>();
     for (String file : FILES) {
       Path path = etcPve.resolve(file);
-      out.add(Files.exists(path) ? Files.readString(path) : "");
+      out.add(Files.exists(path) ? ReadLimit.DEFAULT.readString(path) : "");
     }
     return out;
   }

@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -29,7 +30,8 @@ final class JobStates {
     try {
       states.putAll(
           JSON.readValue(
-              Files.readAllBytes(file), new TypeReference<SortedMap<String, JobState>>() {}));
+              ReadLimit.DEFAULT.readBytes(file),
+              new TypeReference<SortedMap<String, JobState>>() {}));
     } catch (NoSuchFileException none) {
       // The first job of this node comes later.
     } catch (IOException | JacksonException unreadable) {

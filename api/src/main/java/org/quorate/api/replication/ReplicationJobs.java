@@ -33,6 +33,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.model.replication.ReplicaLookup;
@@ -274,7 +275,7 @@ public final class ReplicationJobs {
   /** What it said when it last ran. */
   List<String> log(String id) throws IOException {
     try {
-      return Files.readAllLines(logs.resolve(id));
+      return ReadLimit.DEFAULT.readLines(logs.resolve(id));
     } catch (NoSuchFileException none) {
       return List.of();
     }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.quorate.model.io.ReadLimit;
 
 /** A command that was typed while quorate-api starts waits for it; one without a daemon ends. */
 final class DaemonStart {
@@ -74,7 +75,10 @@ final class DaemonStart {
       Process process =
           new ProcessBuilder(argv).redirectError(ProcessBuilder.Redirect.DISCARD).start();
       process.getOutputStream().close();
-      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+      return new String(
+              ReadLimit.DEFAULT.readBytes(process.getInputStream(), "the output of systemctl"),
+              StandardCharsets.UTF_8)
+          .strip();
     } catch (IOException noServiceManager) {
       return "";
     }

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.model.io.ReadLimit;
 
 /** The caller's terminal, when a command wants each key as it is pressed, or a line unseen. */
 final class Keyboard {
@@ -51,7 +52,8 @@ final class Keyboard {
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try (InputStream answer = process.getInputStream()) {
-      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+      return new String(
+          ReadLimit.DEFAULT.readBytes(answer, "the output of stty"), StandardCharsets.UTF_8);
     }
   }
 }

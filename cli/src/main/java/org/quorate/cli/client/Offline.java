@@ -1,12 +1,12 @@
 package org.quorate.cli.client;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Without the daemon, the commands that look at or repair a cluster's quorum run in a JVM of their
@@ -48,6 +48,7 @@ final class Offline {
   /** The file has names below lib/ only, so that an installation can be moved. */
   private static String libraries(Path home) throws IOException {
     String lib = home.resolve("lib") + "/";
-    return lib + Files.readString(home.resolve("classpath")).strip().replace(":", ":" + lib);
+    return lib
+        + ReadLimit.DEFAULT.readString(home.resolve("classpath")).strip().replace(":", ":" + lib);
   }
 }

@@ -2,13 +2,13 @@ package org.quorate.cli.pveversion;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.quorate.api.local.Session;
 import org.quorate.cli.Program;
 import org.quorate.cli.schema.Commands;
 import org.quorate.model.config.Flag;
+import org.quorate.model.io.ReadLimit;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -31,7 +31,7 @@ public final class Pveversion implements Program {
             "pveversion",
             "The version of this host's programs.",
             parsed -> {
-              String kernel = Files.readString(KERNEL).strip();
+              String kernel = ReadLimit.DEFAULT.readString(KERNEL).strip();
               if (Flag.parse(parsed.matchedOptionValue(VERBOSE, "0")).orElse(true)) {
                 VersionText.all(kernel, installed()).forEach(out::println);
               } else {

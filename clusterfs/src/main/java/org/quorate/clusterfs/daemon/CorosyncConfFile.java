@@ -18,6 +18,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.CorosyncConfRule;
 import org.quorate.corosync.conf.CorosyncText;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -131,7 +132,7 @@ final class CorosyncConfFile implements AutoCloseable {
 
   private Optional<byte[]> local() throws IOException {
     try {
-      return Optional.of(Files.readAllBytes(file));
+      return Optional.of(ReadLimit.DEFAULT.readBytes(file));
     } catch (NoSuchFileException none) {
       return Optional.empty();
     }

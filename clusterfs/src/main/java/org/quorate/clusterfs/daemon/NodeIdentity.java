@@ -3,7 +3,6 @@ package org.quorate.clusterfs.daemon;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LocalNode;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
 
 /** Finds out who this node is: its host name, and its number in corosync.conf if there is one. */
 final class NodeIdentity {
@@ -35,7 +35,7 @@ final class NodeIdentity {
   /** The local corosync.conf; empty on a standalone node, which may have Debian's example. */
   static Optional<byte[]> corosyncConf(Path file) throws CannotStart {
     try {
-      return Optional.of(Files.readAllBytes(file)).filter(conf -> !isExample(conf));
+      return Optional.of(ReadLimit.DEFAULT.readBytes(file)).filter(conf -> !isExample(conf));
     } catch (NoSuchFileException standalone) {
       return Optional.empty();
     } catch (IOException failed) {
@@ -54,7 +54,7 @@ final class NodeIdentity {
   /** The host name up to its first dot. */
   private static NodeName name(Path file) throws CannotStart {
     try {
-      return new NodeName(Files.readString(file).strip().split("\\.", 2)[0]);
+      return new NodeName(ReadLimit.DEFAULT.readString(file).strip().split("\\.", 2)[0]);
     } catch (IOException | InvalidInput wrong) {
       throw new CannotStart(
           "this host's name cannot be a node's name ("

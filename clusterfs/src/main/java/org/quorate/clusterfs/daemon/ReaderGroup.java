@@ -1,10 +1,10 @@
 package org.quorate.clusterfs.daemon;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
 
 /** The group that may read the tree: www-data, as in Proxmox VE, whose API runs under it. */
 final class ReaderGroup {
@@ -18,7 +18,7 @@ final class ReaderGroup {
 
   static int number() {
     try {
-      return number(Files.readAllLines(GROUPS));
+      return number(ReadLimit.DEFAULT.readLines(GROUPS));
     } catch (IOException unreadable) {
       return DEBIAN_NUMBER;
     }

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +82,7 @@ final class RealTime {
   /** Empty when the thread has ended meanwhile. */
   private static String name(Path task) {
     try {
-      return Files.readString(task.resolve("comm")).strip();
+      return ReadLimit.DEFAULT.readString(task.resolve("comm")).strip();
     } catch (IOException ended) {
       return "";
     }

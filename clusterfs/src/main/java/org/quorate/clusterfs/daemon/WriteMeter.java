@@ -1,7 +1,6 @@
 package org.quorate.clusterfs.daemon;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.function.LongSupplier;
 import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.RowChange;
 import org.quorate.clusterfs.client.WriteFigures;
+import org.quorate.model.io.ReadLimit;
 
 /** Counts what goes through a {@link Store}, for the last hour in steps of a minute. */
 final class WriteMeter implements Store {
@@ -120,7 +120,7 @@ final class WriteMeter implements Store {
   /** The line {@code write_bytes} of proc(5): what was really sent to the disk. */
   private static long ownDiskBytes() {
     try {
-      return Files.readAllLines(OWN_IO).stream()
+      return ReadLimit.DEFAULT.readLines(OWN_IO).stream()
           .filter(line -> line.startsWith("write_bytes: "))
           .mapToLong(line -> Long.parseLong(line.substring("write_bytes: ".length())))
           .findFirst()

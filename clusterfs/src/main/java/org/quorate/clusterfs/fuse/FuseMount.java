@@ -19,6 +19,7 @@ import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.PveTree;
 import org.quorate.clusterfs.View;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -169,7 +170,7 @@ public final class FuseMount implements AutoCloseable {
   /** By /proc/self/mountinfo, whose fifth field is the mount point (proc(5)). */
   private static boolean isMountPoint(Path target) throws IOException {
     String wanted = target.toRealPath().toString();
-    return Files.readAllLines(Path.of("/proc/self/mountinfo")).stream()
+    return ReadLimit.DEFAULT.readLines(Path.of("/proc/self/mountinfo")).stream()
         .map(line -> line.split(" ", 6))
         .anyMatch(fields -> fields.length > 4 && fields[4].equals(wanted));
   }

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * A small process that outlives a killed daemon and takes its dead mount away: otherwise everything
@@ -42,7 +43,7 @@ public final class MountGuard implements AutoCloseable {
       if (in == null) {
         throw new IOException("the installation lacks " + SCRIPT + ": install quorate again");
       }
-      return new String(in.readAllBytes(), UTF_8);
+      return new String(ReadLimit.DEFAULT.readBytes(in, SCRIPT), UTF_8);
     }
   }
 

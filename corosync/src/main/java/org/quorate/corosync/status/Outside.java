@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * What keeps this node outside its cluster, as quorate-api found out, for {@code pvecm status}: a
@@ -33,7 +34,8 @@ public final class Outside {
   /** The sentence, while there is one. */
   public Optional<String> why() {
     try {
-      return Optional.of(Files.readString(file).strip()).filter(text -> !text.isEmpty());
+      return Optional.of(ReadLimit.DEFAULT.readString(file).strip())
+          .filter(text -> !text.isEmpty());
     } catch (IOException none) {
       return Optional.empty();
     }

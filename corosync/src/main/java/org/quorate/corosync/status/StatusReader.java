@@ -1,7 +1,6 @@
 package org.quorate.corosync.status;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -24,6 +23,7 @@ import org.quorate.corosync.quorum.VoteFlag;
 import org.quorate.corosync.quorum.VoteInfo;
 import org.quorate.corosync.quorum.VoteQuorum;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.io.ReadLimit;
 
 /** Asks the local corosync for a {@link ClusterStatus}. */
 public final class StatusReader {
@@ -64,7 +64,7 @@ public final class StatusReader {
   /** Without a configuration, or with nothing but the example that Debian's package brings. */
   private static boolean standsAlone() {
     try {
-      return CorosyncConf.parse(Files.readAllBytes(CONFIGURATION)).isExample();
+      return CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(CONFIGURATION)).isExample();
     } catch (NoSuchFileException none) {
       return true;
     } catch (IOException | InvalidInput broken) {

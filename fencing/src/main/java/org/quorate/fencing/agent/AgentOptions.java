@@ -17,6 +17,7 @@ import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 
 /** What an agent is given: its standard input and environment. */
 final class AgentOptions {
@@ -160,13 +161,13 @@ final class AgentOptions {
       throw new InvalidInput(
           "password_file '" + Quoted.of(file) + "': no such small file in " + secrets);
     }
-    return FileText.of(Files.readAllBytes(path)).text().lines().findFirst().orElse("");
+    return FileText.of(ReadLimit.DEFAULT.readBytes(path)).text().lines().findFirst().orElse("");
   }
 
   /** Written anew when missing, since /run is empty after each boot, and after an update. */
   private synchronized Path wrapper() throws IOException {
     Path wrapper = run.resolve("ipmitool-with-environment");
-    if (!Files.isExecutable(wrapper) || !Files.readString(wrapper).equals(WRAPPER)) {
+    if (!Files.isExecutable(wrapper) || !ReadLimit.DEFAULT.readString(wrapper).equals(WRAPPER)) {
       Files.createDirectories(run);
       Path fresh =
           Files.createTempFile(

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The SCSI disks of this host that make up a storage: {@code lvm/GROUP}, the physical volumes of a
@@ -72,7 +73,7 @@ public final class ScsiDisks {
     }
     Path mapped = devices.resolve(name);
     Path uuid = mapped.resolve("dm/uuid");
-    if (!Files.exists(uuid) || !Files.readString(uuid).startsWith(MULTIPATH)) {
+    if (!Files.exists(uuid) || !ReadLimit.DEFAULT.readString(uuid).startsWith(MULTIPATH)) {
       throw new IOException(
           storage
               + " is on "
@@ -87,7 +88,7 @@ public final class ScsiDisks {
         String device = "/dev/" + path.getFileName();
         all.add(device);
         Path state = path.resolve("device/state");
-        if (Files.exists(state) && Files.readString(state).strip().equals("running")) {
+        if (Files.exists(state) && ReadLimit.DEFAULT.readString(state).strip().equals("running")) {
           running.add(device);
         }
       }

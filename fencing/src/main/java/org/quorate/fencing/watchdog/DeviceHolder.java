@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.model.io.ReadLimit;
 
 /** Who has a watchdog open: a device can be opened once. */
 final class DeviceHolder {
@@ -22,7 +23,7 @@ final class DeviceHolder {
     try (DirectoryStream<Path> processes = Files.newDirectoryStream(proc, "[0-9]*")) {
       for (Path process : processes) {
         if (holds(process, names) || oneThreadHolds(process, names)) {
-          String name = Files.readString(process.resolve("comm")).strip();
+          String name = ReadLimit.DEFAULT.readString(process.resolve("comm")).strip();
           return Optional.of(name + " (process " + process.getFileName() + ")");
         }
       }

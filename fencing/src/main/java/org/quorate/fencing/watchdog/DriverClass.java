@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * What the kernel shows of its watchdogs in files (Documentation/ABI/testing/sysfs-class-watchdog).
@@ -86,7 +87,7 @@ final class DriverClass {
 
   private static Optional<String> read(Path file) {
     try {
-      return Optional.of(Files.readString(file).strip());
+      return Optional.of(ReadLimit.DEFAULT.readString(file).strip());
     } catch (IOException notShown) {
       return Optional.empty();
     }

@@ -13,6 +13,7 @@ import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.status.GuestLock;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Which of this node's guests somebody's operation has locked. An operation ends with its host, so
@@ -82,7 +83,7 @@ final class LockedGuests {
     Set<String> now = new HashSet<>();
     found.entrySet().forEach(entry -> now.add(line(entry)));
     if (Files.exists(record)) {
-      Set<String> before = new HashSet<>(Files.readAllLines(record));
+      Set<String> before = new HashSet<>(ReadLimit.DEFAULT.readLines(record));
       if (now.containsAll(before)) {
         return before;
       }

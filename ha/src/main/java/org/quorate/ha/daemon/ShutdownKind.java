@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.quorate.ha.lrm.ShutdownRequest.Kind;
+import org.quorate.model.io.ReadLimit;
 
 /** Why this daemon is asked to end: systemd's queued jobs tell whether the node goes down. */
 final class ShutdownKind {
@@ -23,7 +24,10 @@ final class ShutdownKind {
         systemctl.destroyForcibly();
         return Kind.RESTART_DAEMON;
       }
-      return kind(new String(systemctl.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+      return kind(
+          new String(
+              ReadLimit.DEFAULT.readBytes(systemctl.getInputStream(), "the output of systemctl"),
+              StandardCharsets.UTF_8));
     } catch (IOException unknown) {
       return Kind.RESTART_DAEMON;
     } catch (InterruptedException stop) {

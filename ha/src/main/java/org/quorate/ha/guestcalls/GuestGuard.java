@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +78,7 @@ public final class GuestGuard {
     try {
       return Optional.of(
           Files.exists(record)
-              ? Files.readAllLines(record).stream()
+              ? ReadLimit.DEFAULT.readLines(record).stream()
                   .map(ServiceId::parse)
                   .collect(Collectors.toUnmodifiableSet())
               : Set.of());

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.HostProcess;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,7 +141,7 @@ public final class GuestProcesses implements AutoCloseable {
   /** A QEMU that hangs at its end shows no command line any more. */
   private Optional<Long> byFile(ServiceId guest) {
     try {
-      String pid = Files.readString(run.resolve(guest.name() + ".pid")).strip();
+      String pid = ReadLimit.DEFAULT.readString(run.resolve(guest.name() + ".pid")).strip();
       boolean hangs =
           pid.matches("[1-9][0-9]{0,9}") && new HostProcess(proc.resolve(pid)).hangsAtItsEnd();
       return hangs ? Optional.of(Long.parseLong(pid)) : Optional.empty();

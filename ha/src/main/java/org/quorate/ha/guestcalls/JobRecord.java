@@ -12,6 +12,7 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,8 @@ final class JobRecord {
     Map<Job, Optional<Boolean>> jobs = new LinkedHashMap<>();
     try {
       if (Files.exists(file)) {
-        Files.readAllLines(file)
+        ReadLimit.DEFAULT
+            .readLines(file)
             .forEach(line -> parse(line).ifPresent(entry -> jobs.put(entry.job(), entry.ok())));
       }
     } catch (IOException unreadable) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.HostProcess;
 
 /**
@@ -43,7 +44,7 @@ public final class RunningGuests {
       return false;
     }
     try {
-      String pid = Files.readString(run.resolve(sid.name() + ".pid")).strip();
+      String pid = ReadLimit.DEFAULT.readString(run.resolve(sid.name() + ".pid")).strip();
       if (!pid.matches("[1-9][0-9]{0,9}")) {
         return false;
       }

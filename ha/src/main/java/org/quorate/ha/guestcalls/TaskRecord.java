@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ final class TaskRecord {
     this.file = file;
     try {
       if (Files.exists(file)) {
-        read(Files.readString(file));
+        read(ReadLimit.DEFAULT.readString(file));
       }
     } catch (IOException unreadable) {
       LOG.warn("{}: {}", file, unreadable.getMessage());

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +31,7 @@ public record WatchdogRecord(Optional<Terms> terms, Map<Holder, Long> beganMs) {
   public static WatchdogRecord read(Path file) {
     try {
       return Files.exists(file)
-          ? parse(Files.readString(file))
+          ? parse(ReadLimit.DEFAULT.readString(file))
           : new WatchdogRecord(Optional.empty(), Map.of());
     } catch (IOException unreadable) {
       LOG.warn("{}: {}", file, unreadable.getMessage());

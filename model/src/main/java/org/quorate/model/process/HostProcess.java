@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * A process of this node, all of its threads included. The kernel calls a process a zombie and
@@ -90,7 +91,8 @@ public record HostProcess(Path directory) {
   /** The words of a stat file after the name in parentheses, which may hold blanks. */
   private static Optional<String[]> stat(Path directory) {
     try {
-      String stat = Files.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
+      String stat =
+          ReadLimit.DEFAULT.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
       return Optional.of(stat.substring(stat.lastIndexOf(')') + 1).strip().split(" "));
     } catch (IOException gone) {
       return Optional.empty();
@@ -120,7 +122,7 @@ public record HostProcess(Path directory) {
 
   private static List<String> words(Path directory) {
     try {
-      byte[] line = Files.readAllBytes(directory.resolve("cmdline"));
+      byte[] line = ReadLimit.DEFAULT.readBytes(directory.resolve("cmdline"));
       return line.length == 0
           ? List.of()
           : List.of(new String(line, StandardCharsets.UTF_8).split("\0"));

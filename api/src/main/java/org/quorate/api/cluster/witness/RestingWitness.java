@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The witness as nodes come and go: it votes while their number is even, where it breaks a tie, and
@@ -54,7 +55,8 @@ public final class RestingWitness {
   /** The witness that rests. */
   Optional<String> address() throws IOException {
     try {
-      return Optional.of(Files.readString(address).strip()).filter(text -> !text.isEmpty());
+      return Optional.of(ReadLimit.DEFAULT.readString(address).strip())
+          .filter(text -> !text.isEmpty());
     } catch (NoSuchFileException none) {
       return Optional.empty();
     }

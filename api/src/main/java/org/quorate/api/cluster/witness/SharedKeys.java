@@ -7,6 +7,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The keys for the witness where every node finds them, {@code /etc/pve/priv/qdevice}: a node that
@@ -23,7 +24,9 @@ record SharedKeys(byte[] authority, byte[] bundle) {
     Path authority = directory.resolve(AUTHORITY);
     Path bundle = directory.resolve(BUNDLE);
     return Files.exists(authority) && Files.exists(bundle)
-        ? Optional.of(new SharedKeys(Files.readAllBytes(authority), Files.readAllBytes(bundle)))
+        ? Optional.of(
+            new SharedKeys(
+                ReadLimit.DEFAULT.readBytes(authority), ReadLimit.DEFAULT.readBytes(bundle)))
         : Optional.empty();
   }
 

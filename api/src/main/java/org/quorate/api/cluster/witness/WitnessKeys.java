@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Program;
 
 /**
@@ -48,7 +49,7 @@ final class WitnessKeys {
   /** What the witness has to sign. */
   byte[] request(String cluster) throws IOException, InterruptedException {
     run("-r", "-n", cluster);
-    return Files.readAllBytes(database.resolve("qdevice-net-node.crq"));
+    return ReadLimit.DEFAULT.readBytes(database.resolve("qdevice-net-node.crq"));
   }
 
   /**
@@ -58,7 +59,7 @@ final class WitnessKeys {
    */
   byte[] complete(byte[] certificate) throws IOException, InterruptedException {
     with(certificate, file -> run("-M", "-c", file.toString()));
-    return Files.readAllBytes(database.resolve("qdevice-net-node.p12"));
+    return ReadLimit.DEFAULT.readBytes(database.resolve("qdevice-net-node.p12"));
   }
 
   /** Takes what another node has. */

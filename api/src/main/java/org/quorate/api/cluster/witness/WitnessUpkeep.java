@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.quorate.api.services.Services;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Program;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,12 +73,12 @@ public final class WitnessUpkeep implements AutoCloseable {
     if (!Files.exists(file)) {
       return;
     }
-    boolean wanted = CorosyncConf.parse(Files.readAllBytes(file)).witness().isPresent();
+    boolean wanted = CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(file)).witness().isPresent();
     Optional<SharedKeys> shared = SharedKeys.read(etcPve.resolve("priv/qdevice"));
     boolean ours = Files.exists(marker);
     if (wanted && shared.isPresent()) {
       String fingerprint = shared.get().fingerprint();
-      boolean taken = ours && Files.readString(marker).equals(fingerprint);
+      boolean taken = ours && ReadLimit.DEFAULT.readString(marker).equals(fingerprint);
       if (!taken) {
         keys.take(shared.get().authority(), shared.get().bundle());
         Files.writeString(marker, fingerprint);

@@ -9,6 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import org.quorate.clusterfs.difference.Difference;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * {@code /etc/network/interfaces}, and beside it {@code interfaces.new} with the changes that are
@@ -30,7 +31,7 @@ public final class NetworkFiles {
 
   private static Optional<String> read(Path file) throws IOException {
     try {
-      return Optional.of(FileText.of(Files.readAllBytes(file)).text());
+      return Optional.of(FileText.of(ReadLimit.DEFAULT.readBytes(file)).text());
     } catch (NoSuchFileException none) {
       return Optional.empty();
     }

@@ -21,6 +21,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * {@code /nodes/{node}/network}: what interfaces(5) and the kernel know, and the counters of
@@ -187,7 +188,7 @@ public final class NetworkMethods implements MethodSet {
 
   private static String text(Path file) {
     try {
-      return FileText.of(Files.readAllBytes(file)).text().strip();
+      return FileText.of(ReadLimit.DEFAULT.readBytes(file)).text().strip();
     } catch (IOException unreadable) {
       return "";
     }

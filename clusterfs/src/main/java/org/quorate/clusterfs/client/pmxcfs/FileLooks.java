@@ -16,6 +16,7 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Finds out by looking which files changed. {@code .version} counts the changes of most of them, so
@@ -102,7 +103,7 @@ final class FileLooks {
   }
 
   private String text(String name) throws IOException {
-    return new String(Files.readAllBytes(etcPve.resolve(name)), StandardCharsets.UTF_8);
+    return new String(ReadLimit.DEFAULT.readBytes(etcPve.resolve(name)), StandardCharsets.UTF_8);
   }
 
   static Map<String, Long> counts(String version) {
@@ -137,7 +138,7 @@ final class FileLooks {
     }
     try {
       CRC32 sum = new CRC32();
-      byte[] bytes = Files.readAllBytes(file);
+      byte[] bytes = ReadLimit.DEFAULT.readBytes(file);
       sum.update(bytes);
       return ((long) bytes.length + 2) << 32 | sum.getValue();
     } catch (NoSuchFileException none) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.quorate.clusterfs.BoundedMap;
 import org.quorate.clusterfs.history.Caller;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Names the processes that change files, while they wait for the change. An answer is kept for a
@@ -62,14 +63,17 @@ public final class Processes {
   private String program(int pid) {
     Path process = proc.resolve(Integer.toString(pid));
     try {
-      String line = Files.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1);
+      String line =
+          ReadLimit.DEFAULT.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1);
       for (String argument : line.split("\0")) {
         if (argument.startsWith(PROGRAM_PROPERTY)) {
           return argument.substring(PROGRAM_PROPERTY.length());
         }
       }
       Path named = proc.resolve(processOf(process));
-      return Files.readString(named.resolve("comm"), StandardCharsets.ISO_8859_1).strip();
+      return ReadLimit.DEFAULT
+          .readString(named.resolve("comm"), StandardCharsets.ISO_8859_1)
+          .strip();
     } catch (IOException ended) {
       return "";
     }
@@ -94,7 +98,7 @@ public final class Processes {
       return "root";
     }
     try {
-      List<String> lines = Files.readAllLines(passwd, StandardCharsets.ISO_8859_1);
+      List<String> lines = ReadLimit.DEFAULT.readLines(passwd, StandardCharsets.ISO_8859_1);
       String number = Integer.toUnsignedString(uid);
       return lines.stream()
           .map(line -> line.split(":", 4))

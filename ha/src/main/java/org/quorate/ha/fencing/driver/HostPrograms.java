@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.quorate.fencing.storage.StoragePrograms;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Runs ceph(8), sg_persist(8) and the like with a limit: they wait for storages that are away, some
@@ -56,7 +57,9 @@ public final class HostPrograms {
                   try {
                     output.complete(
                         new String(
-                            process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+                            ReadLimit.DEFAULT.readBytes(
+                                process.getInputStream(), "the output of a host program"),
+                            StandardCharsets.UTF_8));
                   } catch (IOException failed) {
                     output.completeExceptionally(failed);
                   }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Runs programs of the host. What they say goes to a file, so that they go on when this daemon is
@@ -65,7 +66,7 @@ final class HostProgram {
   }
 
   private static String lastLine(Path output) throws IOException {
-    String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
+    String text = new String(ReadLimit.DEFAULT.readBytes(output), StandardCharsets.UTF_8).strip();
     String last = text.substring(text.lastIndexOf('\n') + 1);
     return Quoted.of(last.length() > SAID_MAX ? last.substring(0, SAID_MAX) : last);
   }

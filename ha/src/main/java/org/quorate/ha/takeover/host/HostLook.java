@@ -22,6 +22,7 @@ import org.quorate.ha.takeover.Seen;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.ReadLimit;
 
 /** Looks at a host and its cluster before the node's HA changes hands. */
 public final class HostLook {
@@ -69,7 +70,10 @@ public final class HostLook {
   private static Optional<String> version() throws InterruptedException {
     try {
       Process pveversion = new ProcessBuilder("pveversion").redirectErrorStream(true).start();
-      String said = new String(pveversion.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      String said =
+          new String(
+              ReadLimit.DEFAULT.readBytes(pveversion.getInputStream(), "the output of pveversion"),
+              StandardCharsets.UTF_8);
       var unused = pveversion.waitFor();
       Matcher version = VERSION.matcher(said);
       return version.find() ? Optional.of(version.group(1)) : Optional.empty();

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.quorate.ha.takeover.Units;
+import org.quorate.model.io.ReadLimit;
 
 /** By {@code systemctl}; see systemctl(1). */
 public final class Systemd implements Units {
@@ -56,7 +57,10 @@ public final class Systemd implements Units {
     argv.addAll(List.of(words));
     Process systemctl = new ProcessBuilder(argv).redirectErrorStream(true).start();
     systemctl.getOutputStream().close();
-    String said = new String(systemctl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String said =
+        new String(
+            ReadLimit.DEFAULT.readBytes(systemctl.getInputStream(), "the output of systemctl"),
+            StandardCharsets.UTF_8);
     if (!systemctl.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
       systemctl.destroy();
       throw new IOException("'" + String.join(" ", argv) + "' does not end");
