@@ -1,9 +1,7 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,19 +14,15 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.ForeignImage;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
+import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.iscsi.IscsiUrl;
-import org.quorate.storage.process.Program;
 import org.quorate.storage.usage.VolumeUsage;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Disks that come to a guest from elsewhere, or that it has without knowing. */
 public final class DiskImport {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
-
   /** These may hold the data of an earlier guest with the same id. */
   private static final Pattern OF_REPLICATION =
       Pattern.compile("(.*/)?(vm|base)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
@@ -48,24 +42,31 @@ public final class DiskImport {
   public String take(
       VmId vmid, Path file, StorageId target, Optional<DiskFormat> format, Progress progress)
       throws IOException, InterruptedException {
-    if (!Files.isReadable(file)) {
-      throw new InvalidInput("'" + file + "' cannot be read on this node");
-    }
-    ForeignImage image = ForeignImage.of(file);
-    DiskSize size = size(image);
+    return take(vmid, ForeignImage.of(file), target, format, progress);
+  }
+
+  String take(
+      VmId vmid,
+      ForeignImage image,
+      StorageId target,
+      Optional<DiskFormat> format,
+      Progress progress)
+      throws IOException, InterruptedException {
+    warnIfMisnamed(image, progress);
+    DiskSize size = image.size();
     try (GuestLocks.Held held = at.lock(vmid)) {
       VmConfig config = at.config(vmid);
       Workplace.requireUnlocked(vmid, config, false);
-      DiskFormat nearest = image.format().equals("raw") ? DiskFormat.RAW : DiskFormat.QCOW2;
+      DiskFormat nearest = image.nearestFormat();
       DiskFormat wanted = format.isPresent() ? format.get() : at.storages().format(target, nearest);
       NewDisks fresh = NewDisks.of(at, vmid);
       Volume made = new GuestDisks(at).allocate(target, vmid, wanted, size, progress);
       boolean done = false;
       try {
         fresh.add(made.id());
-        progress.line("importing disk '" + file + "' to VM " + vmid + " as '" + made.id() + "'");
-        new DiskCopy(at)
-            .fill("the image", List.of("-f", image.format(), file.toString()), made, progress);
+        progress.line(
+            "importing disk '" + image.label() + "' to VM " + vmid + " as '" + made.id() + "'");
+        new DiskCopy(at).fill("the image", image.arguments(), made, progress);
         VmConfig with = GuestDisks.withUnused(config, made.id());
         fresh.name(with, config);
         done = true;
@@ -132,21 +133,12 @@ public final class DiskImport {
         .getKey();
   }
 
-  /** How large the disk in an image is. */
-  static DiskSize size(ForeignImage image) throws IOException, InterruptedException {
-    Program.Result info =
-        Program.run(
-            List.of(
-                "qemu-img", "info", "--output=json", "-f", image.format(), image.path().toString()),
-            LIMIT);
-    if (info.exitCode() != 0) {
-      throw new InvalidInput("'" + image.path() + "' cannot be read: " + info.errors());
+  static void warnIfMisnamed(ForeignImage image, Progress progress) throws IOException {
+    if (image.looksMisnamed()) {
+      progress.line(
+          "WARN: '%s' is copied as a raw image, but begins with a qcow2 header: name it .qcow2 if it is one"
+              .formatted(image.label()));
     }
-    var json = JsonMapper.shared().readTree(info.output());
-    if (json.has("backing-filename")) {
-      throw new InvalidInput("'" + image.path() + "' refers to another file");
-    }
-    return new DiskSize(json.path("virtual-size").asLong(-1));
   }
 
   /**

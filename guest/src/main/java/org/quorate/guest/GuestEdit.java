@@ -68,6 +68,11 @@ final class GuestEdit {
       }
     }
     Optional<VolumeId> volume = drive.volume();
+    // Earlier releases stored import-from without acting on it; such a line may be sent back.
+    boolean known = volume.isPresent() && isNamed(at.store().read(vmid), volume.get());
+    if (drive.importFrom().isPresent() && !(known && isStored(vmid, drive))) {
+      new ImportSources(at).check(drive);
+    }
     if (volume.isPresent()) {
       if (volume.get().owner().filter(owner -> !owner.equals(vmid)).isPresent()) {
         throw new InvalidInput(
@@ -76,7 +81,7 @@ final class GuestEdit {
       boolean disk =
           volume.get().owner().isPresent()
               || at.storages().definition(volume.get().storage()).offersLuns();
-      if (disk && !isNamed(at.store().read(vmid), volume.get())) {
+      if (disk && !known) {
         at.storages().requireImages(volume.get().storage());
         at.storages().requireNoBaseOfStorage(volume.get());
       }
@@ -98,6 +103,14 @@ final class GuestEdit {
     }
   }
 
+  private boolean isStored(VmId vmid, Drive drive) throws IOException {
+    return at.config(vmid)
+        .get(drive.key())
+        .flatMap(value -> GuestDisks.drive(drive.key(), value))
+        .filter(stored -> stored.importFrom().equals(drive.importFrom()))
+        .isPresent();
+  }
+
   /**
    * Allocates the new disks among the values and makes the missing card addresses.
    *
@@ -109,7 +122,10 @@ final class GuestEdit {
     SortedMap<String, String> furnished = new TreeMap<>(values);
     for (Drive drive : Drive.in(values)) {
       Optional<Drive.NewDisk> fresh = drive.newDisk();
-      if (fresh.isPresent()) {
+      if (drive.isImport()) {
+        Volume volume = new ImportSources(at).copy(vmid, drive, allocated, progress);
+        furnished.put(drive.key(), drive.allocated(volume.id(), volume.size()).toString());
+      } else if (fresh.isPresent()) {
         Drive.NewDisk disk = fresh.get();
         // One that was there is not to be undone.
         Optional<VmConfig> before = disk.seed() ? at.store().read(vmid) : Optional.empty();

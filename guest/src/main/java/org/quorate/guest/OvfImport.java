@@ -1,7 +1,6 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.file.Files;
@@ -16,9 +15,11 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.ForeignImage;
+import org.quorate.storage.image.FileRange;
+import org.quorate.storage.image.ForeignImage;
+import org.quorate.storage.image.OvaArchive;
 
-/** Guests made from what another product saved: an OVF descriptor with its images beside it. */
+/** Guests made from what another product saved: an OVF descriptor with its images, or an OVA. */
 public final class OvfImport {
   /** Of a size in GiB: fine enough for whole MiB. */
   private static final int DECIMALS = 9;
@@ -35,24 +36,22 @@ public final class OvfImport {
    * @throws InvalidInput with what is wrong
    */
   public OvfMachine read(Path descriptor) throws IOException, InterruptedException {
-    if (!Files.isReadable(descriptor) || Files.isDirectory(descriptor)) {
-      throw new InvalidInput("'" + descriptor + "' cannot be read on this node");
-    }
-    if (String.valueOf(descriptor.getFileName()).endsWith(".ova")) {
-      throw new InvalidInput(
-          "'" + descriptor + "' is an archive: unpack it with 'tar -xf' and give the .ovf in it");
-    }
-    byte[] text;
-    try (InputStream in = Files.newInputStream(descriptor)) {
-      text = in.readNBytes(OvfReader.MAX_BYTES + 1);
-    }
+    return read(FileRange.of(descriptor, descriptor.toString()));
+  }
+
+  /** As {@link #read(Path)}, for an .ovf or .ova file. */
+  public OvfMachine read(FileRange file) throws IOException, InterruptedException {
+    FileRange descriptor = isArchive(file) ? new OvaArchive(file).descriptor() : file;
+    byte[] text = descriptor.read(0, OvfReader.MAX_BYTES + 1);
     if (text.length > OvfReader.MAX_BYTES) {
-      throw new InvalidInput("'" + descriptor + "' is too large for an OVF descriptor");
+      throw new InvalidInput(
+          "'%s' is too large for an OVF descriptor: the limit is %d MiB"
+              .formatted(descriptor.label(), OvfReader.MAX_BYTES >> 20));
     }
     OvfMachine machine = OvfReader.read(text);
     for (OvfMachine.Disk disk : machine.disks()) {
       if (disk.file().isPresent()) {
-        requireWhole(disk, image(descriptor, disk.file().get()));
+        requireWhole(disk, image(file, disk.file().get()));
       } else if (disk.size().isEmpty()) {
         throw new InvalidInput(disk.key() + " has neither an image nor a size");
       }
@@ -60,8 +59,16 @@ public final class OvfImport {
     return machine;
   }
 
-  /** An image beside the descriptor, also when a link is in between. */
-  private static Path image(Path descriptor, String name) throws IOException {
+  private static boolean isArchive(FileRange file) {
+    return file.path().toString().endsWith(".ova");
+  }
+
+  /** An image in the archive, or beside the descriptor, also when a link is in between. */
+  private static FileRange image(FileRange file, String name) throws IOException {
+    if (isArchive(file)) {
+      return new OvaArchive(file).member(name);
+    }
+    Path descriptor = file.path();
     Path directory = descriptor.toRealPath().resolveSibling("").toRealPath();
     Path image = directory.resolve(name);
     if (!Files.isReadable(image)) {
@@ -70,12 +77,13 @@ public final class OvfImport {
     if (!image.toRealPath().startsWith(directory)) {
       throw new InvalidInput("'" + image + "' leads out of the OVF descriptor's directory");
     }
-    return image;
+    return FileRange.of(image, image.toString());
   }
 
-  private static void requireWhole(OvfMachine.Disk disk, Path image)
+  private static void requireWhole(OvfMachine.Disk disk, FileRange file)
       throws IOException, InterruptedException {
-    long bytes = Files.size(image);
+    String image = file.label();
+    long bytes = file.bytes();
     if (disk.fileBytes().filter(said -> said != bytes).isPresent()) {
       throw new InvalidInput(
           "'"
@@ -86,7 +94,7 @@ public final class OvfImport {
               + disk.fileBytes().get()
               + ", as the OVF descriptor says: copy it again");
     }
-    DiskSize size = DiskImport.size(ForeignImage.of(image));
+    DiskSize size = ForeignImage.of(file, disk.file().orElseThrow()).size();
     if (disk.size().filter(said -> said.compareTo(size) < 0).isPresent()) {
       throw new InvalidInput(
           "'"
@@ -158,7 +166,9 @@ public final class OvfImport {
       String word = format.map(one -> ",format=" + one.word()).orElse("");
       return storage + ":" + gibibytes.toPlainString() + word;
     }
-    Path image = image(descriptor, disk.file().get());
+    String name = disk.file().get();
+    FileRange file = image(FileRange.of(descriptor, descriptor.toString()), name);
+    ForeignImage image = ForeignImage.of(file, name);
     String unused = guests.imports().take(vmid, image, storage, format, progress);
     return guests.config(vmid).get(unused).orElseThrow();
   }

@@ -46,7 +46,7 @@ public record QcowHeader(long virtualBytes, long backingAt, int backingLength, b
   }
 
   /** Whether these bytes begin as a qcow2 file does, of whatever size. */
-  static boolean isMarked(byte[] start) {
+  public static boolean isMarked(byte[] start) {
     return start.length >= LENGTH && ByteBuffer.wrap(start).getInt() == MAGIC;
   }
 

@@ -3,6 +3,7 @@ package org.quorate.storage;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
@@ -17,8 +18,17 @@ import org.quorate.model.VmId;
 public record VolumeId(StorageId storage, String name) implements Comparable<VolumeId> {
   private static final String PART = "[A-Za-z0-9][A-Za-z0-9_.+-]*";
   private static final Pattern NAME = Pattern.compile(PART + "(?:/" + PART + "){0,3}");
-  private static final Pattern OWNED =
-      Pattern.compile("(?:.*/)?(?:vm|base)-([1-9][0-9]{2,8})-[^/]+");
+  private static final String GUEST = "[1-9][0-9]{2,8}";
+
+  /** A disk on a storage of files belongs to the guest in whose directory it is. */
+  private static final Pattern OWNED_FILE =
+      Pattern.compile(
+          "(?:" + GUEST + "/base-[^/]+/)?(" + GUEST + ")/(?:vm|base)-" + GUEST + "-[^/]+");
+
+  private static final Pattern OWNED_DEVICE =
+      Pattern.compile("(?:base-[^/]+/)?(?:vm|base)-(" + GUEST + ")-[^/]+");
+
+  private static final Pattern IN_ARCHIVE = Pattern.compile("(import/[^/]+\\.ova)/[^/]+");
 
   /** A linked clone: the base that it was made from, and its own name. */
   private static final Pattern LINKED = Pattern.compile("((?:[0-9]+/)?base-[^/]+)/(.+)");
@@ -47,10 +57,25 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
     return new VolumeId(new StorageId(text.substring(0, colon)), text.substring(colon + 1));
   }
 
-  /** The guest this volume belongs to by its name; empty for an ISO image. */
+  /** Its kind, by its name: {@link Content#IMAGES} unless it begins like {@code iso/}. */
+  public Content content() {
+    int slash = name.indexOf('/');
+    return slash < 0 ? Content.IMAGES : Content.of(name.substring(0, slash)).orElse(Content.IMAGES);
+  }
+
+  /** The guest whose disk this is, by its name; empty for LUNs and for all that is no disk. */
   public Optional<VmId> owner() {
-    Matcher m = OWNED.matcher(name);
-    return m.matches() ? Optional.of(VmId.parse(m.group(1))) : Optional.empty();
+    return Stream.of(OWNED_FILE, OWNED_DEVICE)
+        .map(pattern -> pattern.matcher(name))
+        .filter(Matcher::matches)
+        .map(owned -> VmId.parse(owned.group(1)))
+        .findFirst();
+  }
+
+  /** The OVA that holds this disk, for {@code import/NAME.ova/DISK}; otherwise empty. */
+  public Optional<VolumeId> archive() {
+    Matcher m = IN_ARCHIVE.matcher(name);
+    return m.matches() ? Optional.of(new VolumeId(storage, m.group(1))) : Optional.empty();
   }
 
   /** The base that a linked clone was made from; empty for every other volume. */
@@ -72,7 +97,7 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
 
   /** Whether clones may begin as this volume, which changes no more. */
   public boolean isBase() {
-    return BASE.matcher(name).matches();
+    return content() == Content.IMAGES && BASE.matcher(name).matches();
   }
 
   /** What a disk is called as a base. */

@@ -27,6 +27,7 @@ import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.directory.Receiving;
+import org.quorate.storage.image.OvaArchive;
 import org.quorate.storage.node.Storages;
 
 /** Volumes that are copied, and what guests of other products are made of. */
@@ -59,7 +60,7 @@ public final class ImportMethods implements MethodSet {
             StorageMethods.ONE + "/import-metadata",
             "What a guest made of an OVF descriptor would be, for 'create'.",
             Parameters.builder()
-                .required("volume", Type.text(250), "import/NAME.ovf on that storage")
+                .required("volume", Type.text(250), "import/NAME.ovf or .ova on that storage")
                 .build(),
             Permission.anyUser(),
             this::metadata));
@@ -129,6 +130,13 @@ public final class ImportMethods implements MethodSet {
     }
   }
 
+  /** What {@code import-from} calls an image of the descriptor or archive. */
+  private static String diskVolume(VolumeId source, String file) {
+    return source.name().endsWith(".ova")
+        ? source + "/" + OvaArchive.volumeName(file)
+        : source.storage() + ":import/" + file;
+  }
+
   private Object metadata(Call call) throws IOException, InterruptedException {
     VolumeId volume = ContentMethods.volume(call, call.string("volume"));
     ContentMethods.requireMayRead(call, volume);
@@ -136,14 +144,15 @@ public final class ImportMethods implements MethodSet {
       throw ApiException.parameter(
           "volume", "It is no OVF descriptor, as import/web.ovf would be.");
     }
-    OvfMachine machine = guests.descriptors().read(Path.of(storages.address(volume)));
+    OvfMachine machine =
+        guests.descriptors().read(storages.files(volume.storage()).importFile(volume));
     Map<String, Object> arguments = new LinkedHashMap<>();
     machine.name().ifPresent(name -> arguments.put("name", name));
     machine.memoryMebibytes().ifPresent(memory -> arguments.put("memory", memory));
     arguments.put("cores", machine.cores());
     Map<String, Object> disks = new LinkedHashMap<>();
     for (OvfMachine.Disk disk : machine.disks()) {
-      disk.file().ifPresent(file -> disks.put(disk.key(), volume.storage() + ":import/" + file));
+      disk.file().ifPresent(file -> disks.put(disk.key(), diskVolume(volume, file)));
     }
     Map<String, Object> cards = new LinkedHashMap<>();
     for (int i = 0; i < machine.cards(); i++) {

@@ -65,6 +65,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   private static final Pattern SEED = Pattern.compile("(?:.*/)?vm-[0-9]+-cloudinit(?:\\..*)?");
   private static final Pattern DEVICE = Pattern.compile("/dev/[A-Za-z0-9_.:+@%/-]{1,240}");
   private static final String FILE = "file";
+  private static final String IMPORT_FROM = "import-from";
   private static final String CDROM = "cdrom";
 
   /** What UEFI firmware of either size stores, whatever was asked for. */
@@ -95,7 +96,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
                 + "' is no device: use /dev/disk/by-id/NAME, or a volume STORAGE:NAME");
       }
     } else if (fresh.matches()) {
-      if (bus.isGuests()) {
+      if (bus.isGuests() && properties.get(IMPORT_FROM).isEmpty()) {
         DiskSize.gibibytes(fresh.group(2));
       }
       var unused = new StorageId(fresh.group(1));
@@ -199,12 +200,27 @@ public record Drive(Bus bus, int index, PropertyString properties) {
         : Optional.empty();
   }
 
+  /** The source of a new disk's content: a volume, or an absolute path of the host. */
+  public Optional<String> importFrom() {
+    return properties.get(IMPORT_FROM);
+  }
+
+  /** Whether it has the form {@code STORAGE:0,import-from=SOURCE}; the source gives the size. */
+  public boolean isImport() {
+    Matcher fresh = NEW.matcher(file(properties));
+    return importFrom().isPresent()
+        && !cdrom()
+        && newDisk().isPresent()
+        && fresh.matches()
+        && (fresh.group(2).equals("0") || !bus.isGuests());
+  }
+
   private DiskSize size(String gibibytes) {
     return switch (bus) {
       case TPMSTATE -> TPM_SIZE;
       case EFIDISK ->
           properties.get("efitype").filter("4m"::equals).isPresent() ? EFI_4M_SIZE : EFI_SIZE;
-      default -> DiskSize.gibibytes(gibibytes);
+      default -> importFrom().isPresent() ? new DiskSize(0) : DiskSize.gibibytes(gibibytes);
     };
   }
 
@@ -240,7 +256,11 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   /** This drive with its disk allocated. */
   public Drive allocated(VolumeId volume, DiskSize size) {
     PropertyString named =
-        properties.without("volume").without("format").with(FILE, volume.toString());
+        properties
+            .without("volume")
+            .without("format")
+            .without(IMPORT_FROM)
+            .with(FILE, volume.toString());
     PropertyString text = cdrom() ? named.with("media", CDROM) : named;
     return new Drive(bus, index, text.with("size", size.toString()));
   }

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.ImportVolumes;
 
 /**
  * A file that is being taken in. It has a hidden name until it is whole, and is gone when this is
@@ -115,8 +116,13 @@ public final class Receiving implements Closeable {
     channel.force(true);
   }
 
-  /** It is whole and {@link #sync} was called: it has its name from now on. */
+  /**
+   * It is whole and {@link #sync} was called: it has its name from now on.
+   *
+   * @throws org.quorate.model.InvalidInput if it is an image that refers to another file
+   */
   public void keep() throws IOException {
+    ImportVolumes.requireSelfContained(id, hidden);
     Files.move(hidden, target, StandardCopyOption.ATOMIC_MOVE);
     Durable.syncName(target);
   }

@@ -1,0 +1,174 @@
+package org.quorate.storage.image;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.quorate.model.InvalidInput;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.QcowHeader;
+import org.quorate.storage.process.Program;
+
+/**
+ * A disk image from outside the cluster that was found to be self-contained: it has no backing
+ * file, external data file, VMDK extent or VMDK parent. The check reads the headers itself, because
+ * {@code qemu-img info} already follows some of these references.
+ */
+public final class ForeignImage {
+  private static final String RAW = "raw";
+  private static final String QCOW2 = "qcow2";
+  private static final String VMDK = "vmdk";
+
+  private static final String VMDK_MAGIC = "KDMV";
+  private static final int VMDK_CAPACITY_AT = 12;
+  private static final int VMDK_DESCRIPTOR_AT = 28;
+  private static final int SECTOR = 512;
+
+  /** QEMU looks for a VMDK's parent in the 10 KiB after the first sector. */
+  private static final int HEAD_BYTES = 64 << 10;
+
+  private static final Duration INFO_LIMIT = Duration.ofSeconds(30);
+
+  /** In the output of qemu-img info; the sizes of child nodes are indented further. */
+  private static final Pattern VIRTUAL_SIZE =
+      Pattern.compile("(?m)^ {4}\"virtual-size\": ([0-9]{1,18})\\b");
+
+  private final FileRange content;
+  private final String format;
+
+  private ForeignImage(FileRange content, String format) {
+    this.content = content;
+    this.format = format;
+  }
+
+  /**
+   * Checks a file that root has named by its path.
+   *
+   * @throws InvalidInput if it refers to another file or has an unsupported format
+   */
+  public static ForeignImage of(Path path) throws IOException {
+    return of(FileRange.of(path, path.toString()), String.valueOf(path.getFileName()));
+  }
+
+  /**
+   * Checks an image. A {@code .raw} or {@code .iso} file and a block device are raw whatever they
+   * contain, since a guest may have written it. Otherwise the header decides, because cloud images
+   * in qcow2 are commonly named {@code .img}.
+   *
+   * @throws InvalidInput if it refers to another file or has an unsupported format
+   */
+  public static ForeignImage of(FileRange content, String fileName) throws IOException {
+    String name = fileName.toLowerCase(Locale.ROOT);
+    boolean device = FileRange.isBlockDevice(content.path()) && !name.endsWith(".qcow2");
+    if (device || name.endsWith(".raw") || name.endsWith(".iso")) {
+      return new ForeignImage(content, RAW);
+    }
+    Optional<String> marked = requireNoReference(content);
+    if (marked.isEmpty() && !name.endsWith(".img")) {
+      throw new InvalidInput(
+          "'%s' is not a qcow2 image or a single-file VMDK image: name it .raw if it is a raw image, or convert it with 'qemu-img convert -O qcow2'"
+              .formatted(content.label()));
+    }
+    return new ForeignImage(content, marked.orElse(RAW));
+  }
+
+  /**
+   * Refuses a file whose header refers to another file, whatever its name is.
+   *
+   * @return the format of its header; empty if it has none
+   */
+  static Optional<String> requireNoReference(FileRange content) throws IOException {
+    byte[] head = content.read(0, HEAD_BYTES);
+    String what = "'" + content.label() + "'";
+    if (QcowHeader.isMarked(head)) {
+      QcowHeader.parse(head)
+          .orElseThrow(
+              () ->
+                  new InvalidInput(
+                      "%s says that its disk is larger than %d TiB, which none can be: see 'qemu-img info' where it comes from"
+                          .formatted(what, DiskSize.MAX_BYTES >> 40)))
+          .requireAlone(what);
+      return Optional.of(QCOW2);
+    }
+    String text = new String(head, StandardCharsets.ISO_8859_1);
+    boolean sparse = text.startsWith(VMDK_MAGIC) && head.length >= SECTOR;
+    if (text.startsWith("# Disk DescriptorFile") || (sparse && hasReference(content, head))) {
+      throw new InvalidInput(
+          what
+              + " refers to another file: make it whole with 'qemu-img convert' where it comes"
+              + " from");
+    }
+    return sparse ? Optional.of(VMDK) : Optional.empty();
+  }
+
+  /** With a capacity of 0, QEMU opens the extents that the embedded descriptor lists. */
+  private static boolean hasReference(FileRange vmdk, byte[] head) throws IOException {
+    ByteBuffer header = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
+    return header.getLong(VMDK_CAPACITY_AT) == 0
+        || namesParent(head)
+        || namesParent(vmdk.read(header.getLong(VMDK_DESCRIPTOR_AT) * SECTOR, HEAD_BYTES));
+  }
+
+  private static boolean namesParent(byte[] descriptor) {
+    return new String(descriptor, StandardCharsets.ISO_8859_1).contains("parentFileNameHint");
+  }
+
+  /** What messages call it. */
+  public String label() {
+    return content.label();
+  }
+
+  /** The format of a volume that is closest to the image's. */
+  public DiskFormat nearestFormat() {
+    return format.equals(RAW) ? DiskFormat.RAW : DiskFormat.QCOW2;
+  }
+
+  /** Whether it is read as raw although it begins with a qcow2 header. */
+  public boolean looksMisnamed() throws IOException {
+    return format.equals(RAW) && QcowHeader.isMarked(content.read(0, QcowHeader.LENGTH));
+  }
+
+  /** The image as the source of a qemu-img command. */
+  public List<String> arguments() throws IOException {
+    Map<String, @Nullable Object> node = new LinkedHashMap<>();
+    node.put("driver", format);
+    node.put("file", content.node());
+    if (!format.equals(RAW)) {
+      node.put("backing", null);
+    }
+    return List.of("-f", format, QemuJson.fileName(node));
+  }
+
+  /**
+   * The size of the disk in it.
+   *
+   * @throws InvalidInput if the image is damaged or empty
+   */
+  public DiskSize size() throws IOException, InterruptedException {
+    List<String> argv = new ArrayList<>(List.of("qemu-img", "info", "--output=json"));
+    argv.addAll(arguments());
+    Program.Result info = Program.run(argv, INFO_LIMIT);
+    Matcher size = VIRTUAL_SIZE.matcher(info.output());
+    if (info.exitCode() != 0 || !size.find()) {
+      String why = info.errors().replaceFirst("^qemu-img: Could not open 'json:.*}': ", "");
+      throw new InvalidInput("'" + label() + "' cannot be read: " + why);
+    }
+    long bytes = Long.parseLong(size.group(1));
+    if (bytes == 0) {
+      throw new InvalidInput("'" + label() + "' is empty: copy or upload it again");
+    }
+    return new DiskSize(bytes);
+  }
+}

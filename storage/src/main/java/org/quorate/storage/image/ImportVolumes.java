@@ -1,0 +1,66 @@
+package org.quorate.storage.image;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.quorate.model.InvalidInput;
+import org.quorate.storage.Content;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.VolumeId;
+
+/** The checks of images that users put on a storage: when they arrive, and again at each use. */
+public final class ImportVolumes {
+  private ImportVolumes() {}
+
+  /**
+   * Checks a file that was uploaded, downloaded or copied, before it gets its name.
+   *
+   * @throws InvalidInput if it is an image, or an OVA with an image, that refers to another file
+   */
+  public static void requireSelfContained(VolumeId id, Path file) throws IOException {
+    if (id.content() != Content.IMPORT && id.content() != Content.ISO) {
+      return;
+    }
+    FileRange content = FileRange.of(file, id.toString());
+    ForeignImage.requireNoReference(content);
+    if (id.name().endsWith(".ova")) {
+      for (FileRange member : new OvaArchive(content).members()) {
+        ForeignImage.requireNoReference(member);
+      }
+    }
+  }
+
+  /**
+   * The file of an import volume.
+   *
+   * @param path where {@link DirectoryLayout} puts it
+   * @throws InvalidInput if it is missing, or a link that leads out of its directory
+   */
+  public static FileRange file(VolumeId id, Path path) throws IOException {
+    if (!Files.isRegularFile(path)) {
+      throw new InvalidInput("volume '" + id + "' does not exist");
+    }
+    if (!path.toRealPath().startsWith(path.resolveSibling("").toRealPath())) {
+      throw new InvalidInput(
+          "'" + id + "' is a link that leads out of the import directory: copy the file there");
+    }
+    return FileRange.of(path, id.toString());
+  }
+
+  /**
+   * The disk image that an import volume is, or names inside an OVA.
+   *
+   * @param file of the volume, or of its {@link VolumeId#archive}
+   */
+  public static ForeignImage image(VolumeId id, FileRange file) throws IOException {
+    String name = id.name().substring(id.name().lastIndexOf('/') + 1);
+    if (name.endsWith(".ova") || name.endsWith(".ovf")) {
+      throw new InvalidInput(
+          "'"
+              + id
+              + "' is a whole VM, not a disk: use one of the disks that 'import-metadata' lists");
+    }
+    return ForeignImage.of(
+        id.archive().isPresent() ? new OvaArchive(file).member(name) : file, name);
+  }
+}
