@@ -123,6 +123,7 @@ test('a ticket is used again until it is too old', () => {
   const cookies = `theme=dark; PVEAuthCookie=${encodeURIComponent('PVE:ops@pve:6560A1B2::c2ln+/=')}`;
   assert.deepEqual(ticketIn(cookies, 0x6560A1B2 + 7100), { ticket: 'PVE:ops@pve:6560A1B2::c2ln+/=', user: 'ops@pve' });
   assert.equal(ticketIn(cookies, 0x6560A1B2 + 7300), null);
+  assert.equal(ticketIn('PVEAuthCookie=PVE:50/25j/C3/BC@pve:6560A1B2::c2ln', 0x6560A1B2)?.user, '50%jü@pve');
   assert.equal(ticketIn('theme=dark', 0), null);
 });
 

@@ -27,5 +27,10 @@ export function ticketIn(cookies: string, nowSeconds: number): { ticket: string;
   const cookie = cookies.split('; ').find(part => part.startsWith(`${COOKIE}=`));
   const ticket = cookie ? decodeURIComponent(cookie.slice(COOKIE.length + 1)) : '';
   const parts = /^PVE:([^:]+):([0-9A-Fa-f]{8}):/.exec(ticket);
-  return parts && nowSeconds - parseInt(parts[2], 16) < LIFETIME_SECONDS ? { ticket, user: parts[1] } : null;
+  return parts && nowSeconds - parseInt(parts[2], 16) < LIFETIME_SECONDS ? { ticket, user: userIn(parts[1]) } : null;
+}
+
+/** A ticket writes unusual bytes of a user id as /XX. */
+function userIn(text: string): string {
+  return text.includes('/') ? decodeURIComponent(text.replaceAll('/', '%')) : text;
 }

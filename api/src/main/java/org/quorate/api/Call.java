@@ -52,7 +52,7 @@ public final class Call {
 
   /** Whether something of this user is the caller's: his own, or one of his tokens'. */
   public boolean owns(String user) {
-    return user.equals(user().toString()) || user.startsWith(user() + "!");
+    return user().owns(user);
   }
 
   /** Whether the caller holds at least one of the privileges on the path. */

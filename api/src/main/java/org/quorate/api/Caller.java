@@ -1,6 +1,7 @@
 package org.quorate.api;
 
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /**
@@ -16,8 +17,8 @@ import org.quorate.model.UserId;
 public record Caller(
     @Nullable UserId user,
     String address,
-    @Nullable String ticket,
-    @Nullable String csrf,
+    @Nullable Secret ticket,
+    @Nullable Secret csrf,
     boolean forwarded,
     boolean fromNode) {
   /** root on this machine: the commands, the HA daemon. */
@@ -27,8 +28,8 @@ public record Caller(
   public Caller(
       @Nullable UserId user,
       String address,
-      @Nullable String ticket,
-      @Nullable String csrf,
+      @Nullable Secret ticket,
+      @Nullable Secret csrf,
       boolean forwarded) {
     this(user, address, ticket, csrf, forwarded, false);
   }

@@ -26,4 +26,10 @@ public record Request(
     // In the order given: it is the order in which they get into configuration files.
     parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
   }
+
+  /** Without the parameters' values, which may be passwords. */
+  @Override
+  public String toString() {
+    return verb + " " + path + " " + parameters.keySet() + " by " + caller;
+  }
 }

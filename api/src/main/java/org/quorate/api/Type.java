@@ -67,7 +67,8 @@ public sealed interface Type {
     @Override
     public Optional<String> refusal(String value) {
       if (value.indexOf(0) >= 0) {
-        return notA("string", value);
+        // The value is not repeated: it may be a password, and refusals are logged.
+        return Optional.of("type check ('string') failed - got several values");
       }
       if (value.length() > max) {
         return Optional.of("value may only be " + max + " characters long");

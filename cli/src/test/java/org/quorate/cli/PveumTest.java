@@ -58,6 +58,7 @@ class PveumTest {
             () -> {
               throw new AssertionError("nobody logs in");
             },
+            users,
             tokens,
             InstantSource.system());
     PasswordCheck nobody = (user, password, client) -> new PasswordCheck.Answer.Wrong("");
@@ -90,6 +91,7 @@ class PveumTest {
           usermod a@pve -enable 0       | PUT /access/users/a%40pve {enable=0}
           user delete a@pve             | DELETE /access/users/a%40pve {}
           userdel a@pve                 | DELETE /access/users/a%40pve {}
+          user delete %61@pve           | DELETE /access/users/%2561%40pve {}
           user list --full              | GET /access/users {full=1}
           user permissions a@pve        | GET /access/permissions {userid=a@pve}
           user token add a@pve ci       | POST /access/users/a%40pve/token/ci {}

@@ -41,6 +41,16 @@ public record Upid(
         m.group(7));
   }
 
+  /** The id as a segment of an API path, which the server percent-decodes once. */
+  public String pathSegment() {
+    return pathSegment(toString());
+  }
+
+  /** As {@link #pathSegment()}, for an id that was not parsed. */
+  public static String pathSegment(String upid) {
+    return upid.replace("%", "%25");
+  }
+
   private static String format(
       NodeName node, int pid, long pstart, long start, String type, String id, String user) {
     return String.format(

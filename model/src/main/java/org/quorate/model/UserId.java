@@ -1,5 +1,8 @@
 package org.quorate.model;
 
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
@@ -10,7 +13,20 @@ import java.util.regex.Pattern;
  * @throws InvalidInput when built from anything else
  */
 public record UserId(String name, String realm, String token) {
-  private static final Pattern NAME = Pattern.compile("[^\\s:/\\p{Cntrl}]{1,60}");
+  /**
+   * Excludes what text files cannot hold: control characters, line separators, unpaired surrogates,
+   * and at the start the white space and byte order mark that readers strip.
+   */
+  private static final Pattern NAME =
+      Pattern.compile(
+          "(?![\\p{javaWhitespace}\\x{FEFF}])[^\\s:/\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}]{1,60}");
+
+  /** Begins an escaped byte in {@link #toHeaderText}. No user id contains it. */
+  private static final char ESCAPE = '/';
+
+  /** Not allowed in a cookie (RFC 6265, 4.1.1), or decoded on the way. */
+  private static final String UNSAFE_IN_HEADERS = "%\",;\\";
+
   private static final Pattern REALM = Pattern.compile("[A-Za-z][A-Za-z0-9._-]{1,31}");
   private static final Pattern TOKEN = Pattern.compile("([A-Za-z][A-Za-z0-9._-]{0,31})?");
 
@@ -43,6 +59,60 @@ public record UserId(String name, String realm, String token) {
     return mark < 0
         ? new UserId(text.substring(0, at), text.substring(at + 1))
         : new UserId(text.substring(0, at), text.substring(at + 1, mark), text.substring(mark + 1));
+  }
+
+  /**
+   * Reads what {@link #toHeaderText} wrote. Text without escapes, as earlier releases and Proxmox
+   * VE write it, stands for itself; in particular a percent sign is never decoded.
+   */
+  public static UserId parseHeaderText(String text) {
+    if (text.indexOf(ESCAPE) < 0) {
+      return parse(text);
+    }
+    String decoded;
+    try {
+      decoded =
+          URLDecoder.decode(text.replace("+", "%2B").replace(ESCAPE, '%'), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException malformed) {
+      throw refused(text);
+    }
+    UserId user = parse(decoded);
+    if (!user.toHeaderText().equals(text)) {
+      throw refused(text);
+    }
+    return user;
+  }
+
+  /**
+   * The id for tickets and HTTP headers: ASCII that no cookie or header parser changes. Other bytes
+   * of its UTF-8 form are written as {@code /XX}, so {@code 50%off@pve} is {@code 50/25off@pve}.
+   *
+   * <p>Percent-encoding would be ambiguous, because earlier releases wrote a percent sign as it is.
+   * They refuse an id with a slash, so they never take it for another user.
+   */
+  public String toHeaderText() {
+    StringBuilder out = new StringBuilder();
+    for (byte b : toString().getBytes(StandardCharsets.UTF_8)) {
+      // Clients take a ticket that begins with "!tfa!" for a two-factor challenge.
+      if (b < 0 || UNSAFE_IN_HEADERS.indexOf(b) >= 0 || (b == '!' && out.isEmpty())) {
+        out.append(ESCAPE).append(HexFormat.of().withUpperCase().toHexDigits(b));
+      } else {
+        out.append((char) b);
+      }
+    }
+    return out.toString();
+  }
+
+  /** Whether the id can be an item in the lists of user.cfg, which have no escapes. */
+  public boolean fitsInList() {
+    return name.indexOf(',') < 0 && name.indexOf(';') < 0;
+  }
+
+  /** Whether {@code id} is this id or, for a user, one of the user's API tokens. */
+  public boolean owns(String id) {
+    String own = toString();
+    // A name may contain "@" and "!", so a@pve!x@pve is not a token of a@pve but another user.
+    return id.equals(own) || (id.startsWith(own + "!") && id.indexOf('@', own.length()) < 0);
   }
 
   public boolean isToken() {

@@ -12,20 +12,26 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.access.directory.RealmFile;
 import org.quorate.api.access.factors.Factor;
+import org.quorate.api.access.factors.FactorRequirement;
 import org.quorate.api.access.factors.SecondFactors;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.users.AccessPath;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /** Logging in, and the realms that know passwords. */
 public final class AccessMethods implements MethodSet {
+  /** Users from a directory or an OpenID provider may have ids of over 64 characters. */
+  private static final int MAX_USER_ID = 160;
+
   private static final Parameters LOGIN =
       Parameters.builder()
-          .required("username", Type.text(64), "NAME@REALM, or NAME with the parameter realm")
+          .required(
+              "username", Type.text(MAX_USER_ID), "NAME@REALM, or NAME with the parameter realm")
           .required("password", Type.text(4096), "The password, or a valid ticket to renew it")
           .optional("realm", Type.text(32), "Added to a user name that has none")
           .optional("otp", Type.text(512), "A code of the second factor, where there is one")
@@ -162,17 +168,12 @@ public final class AccessMethods implements MethodSet {
 
   private Object entered(String full, Call call) {
     Answer answer = answer(full, call);
-    if (answer instanceof Answer.Half(UserId user, String ticket)) {
-      return Map.of("username", user.toString(), "ticket", ticket, "NeedTFA", 1);
+    if (answer instanceof Answer.Half(UserId user, Secret ticket)) {
+      return Map.of("username", user.toString(), "ticket", ticket.reveal(), "NeedTFA", 1);
     }
     if (answer instanceof Answer.Refused(String refusal)) {
-      log.failure(
-          "authentication failure; rhost="
-              + call.client()
-              + " user="
-              + Quoted.of(full)
-              + " msg="
-              + Quoted.of(refusal));
+      log.refused(call.client(), full, refusal);
+
       throw new ApiException(401, "authentication failure");
     }
     UserId user = UserId.parse(full);
@@ -193,7 +194,7 @@ public final class AccessMethods implements MethodSet {
     record In() implements Answer {}
 
     /** The password was right; a second factor is missing. */
-    record Half(UserId user, String ticket) implements Answer {}
+    record Half(UserId user, Secret ticket) implements Answer {}
 
     record Refused(String reason) implements Answer {}
   }
@@ -212,23 +213,27 @@ public final class AccessMethods implements MethodSet {
           .map(asked -> code(user, password, asked))
           .orElseGet(() -> new Answer.Refused("invalid ticket"));
     }
-    if (password.startsWith("PVE:")) {
-      return new Answer.In();
+    boolean byTicket = password.startsWith("PVE:");
+    if (byTicket && sessions.find(password).filter(user::equals).isEmpty()) {
+      return new Answer.In(); // root@pam makes a ticket for another user.
     }
-    List<Factor> own = factors.of(user).stream().filter(Factor::enabled).toList();
-    if (own.stream().allMatch(one -> one instanceof Factor.Elsewhere)) {
-      boolean elsewhere =
-          !own.isEmpty()
-              || !user.equals(UserId.ROOT)
-                  && !factors.knows(user)
-                  && users.file().user(user).filter(one -> !one.keys().isEmpty()).isPresent();
-      return elsewhere
-          ? new Answer.Refused("the user's second factor is one of Proxmox VE: add a new one")
-          : new Answer.In();
-    }
+    boolean required = new RealmFile(users).requiresSecondFactor(user.realm());
+    return switch (FactorRequirement.of(users, user, required)) {
+      case FactorRequirement.None() -> new Answer.In();
+      // Also at a renewal, or a session from before the requirement would never end.
+      case FactorRequirement.Unsatisfiable(String reason) -> new Answer.Refused(reason);
+      case FactorRequirement.OneOf(List<Factor> own) ->
+          byTicket ? new Answer.In() : secondFactor(user, own, call);
+    };
+  }
+
+  private Answer secondFactor(UserId user, List<Factor> own, Call call) {
     return call.optional("otp")
         .map(code -> code(user, code, Map.of()))
-        .orElseGet(() -> new Answer.Half(user, sessions.halfTicket(user, factors.challenge(own))));
+        .orElseGet(
+            () ->
+                new Answer.Half(
+                    user, Secret.of(sessions.halfTicket(user, factors.challenge(own)))));
   }
 
   private Answer code(UserId user, String code, Map<?, ?> asked) {

@@ -15,6 +15,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.access.files.FileReserve;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.users.AccessPath;
 import org.quorate.api.access.users.Decision;
@@ -80,9 +81,11 @@ public final class AclMethods implements MethodSet {
       for (String holder : acl.holders()) {
         for (String role : acl.roles()) {
           Map<String, Object> row = new LinkedHashMap<>();
-          boolean group = holder.startsWith("@");
+          // A user's name may contain "@" and "!", but the realm follows the last "@".
+          int at = holder.lastIndexOf('@');
+          boolean group = at == 0;
           row.put("path", acl.path());
-          row.put("type", group ? "group" : holder.contains("!") ? "token" : "user");
+          row.put("type", group ? "group" : holder.indexOf('!', at) > 0 ? "token" : "user");
           row.put("ugid", group ? holder.substring(1) : holder);
           row.put("roleid", role);
           row.put("propagate", acl.propagate() ? 1 : 0);
@@ -122,7 +125,14 @@ public final class AclMethods implements MethodSet {
           if (acl.holders().isEmpty() || roles.isEmpty()) {
             throw ApiException.parameter("users", "name users, groups or tokens, and roles");
           }
-          return delete ? file.revoke(acl) : file.grant(acl);
+          if (delete) {
+            return file.revoke(acl);
+          }
+          UserFile granted = file.grant(acl);
+          if (!call.may("/access", MODIFY)) {
+            FileReserve.require(UserFile.PATH, file.text(), granted.text());
+          }
+          return granted;
         });
     return null;
   }

@@ -7,11 +7,14 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.access.files.SecretFile;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /**
@@ -22,8 +25,10 @@ public final class ApiTokens {
   /** Of more programs than this each has its secret hashed at every request. */
   private static final int KNOWN_MAX = 1000;
 
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}+");
+
   /** A token that was shown with its secret. */
-  private record Proven(UserId token, byte[] secret) {}
+  private record Proven(UserId token, Secret secret) {}
 
   /**
    * Tokens that were proven, by name: programs ask many times.
@@ -31,7 +36,12 @@ public final class ApiTokens {
    * @param hashes what {@link SecretFile#TOKEN_HASHES} had in it then
    * @param clear the same of {@link SecretFile#TOKENS}
    */
-  private record Known(String hashes, String clear, Map<String, Proven> tokens) {}
+  private record Known(String hashes, String clear, Map<String, Proven> tokens) {
+    @Override
+    public String toString() {
+      return tokens.keySet().toString();
+    }
+  }
 
   private final UserFiles users;
   private final BooleanSupplier foreign;
@@ -62,8 +72,8 @@ public final class ApiTokens {
     byte[] secret = bytes(text.substring(equals + 1));
     Map<String, Proven> tokens = known().tokens();
     Proven proven = tokens.get(name);
-    if (proven == null || !MessageDigest.isEqual(secret, proven.secret())) {
-      proven = prove(name, secret);
+    if (proven == null || !Secret.of(secret).equals(proven.secret())) {
+      proven = prove(restored(name, secret), secret);
       if (proven != null && tokens.size() < KNOWN_MAX) {
         tokens.put(name, proven);
       }
@@ -82,6 +92,27 @@ public final class ApiTokens {
     return now;
   }
 
+  /**
+   * The name as it was before the HTTP server replaced the bytes beyond ASCII in the header. The
+   * secret tells which token is meant, whichever character set the client used.
+   */
+  private String restored(String name, byte[] secret) {
+    if (!NOT_ASCII.matcher(name).find()) {
+      return name;
+    }
+    String received = NOT_ASCII.matcher(name).replaceAll("/");
+    return Stream.concat(
+            namesWith(SecretFile.TOKEN_HASHES, Secret.of(DigestUtils.sha256Hex(secret))),
+            namesWith(SecretFile.TOKENS, Secret.of(secret)))
+        .filter(kept -> NOT_ASCII.matcher(kept).replaceAll("/").equals(received))
+        .findFirst()
+        .orElse(name);
+  }
+
+  private Stream<String> namesWith(SecretFile file, Secret value) {
+    return file.namesWith(users.text(file), value).stream();
+  }
+
   private @Nullable Proven prove(String name, byte[] secret) {
     UserId token;
     try {
@@ -92,7 +123,7 @@ public final class ApiTokens {
     boolean kept =
         isKept(SecretFile.TOKEN_HASHES, token, bytes(DigestUtils.sha256Hex(secret)))
             || isKept(SecretFile.TOKENS, token, secret);
-    return token.isToken() && kept ? new Proven(token, secret) : null;
+    return token.isToken() && kept ? new Proven(token, Secret.of(secret)) : null;
   }
 
   private boolean isKept(SecretFile file, UserId token, byte[] given) {

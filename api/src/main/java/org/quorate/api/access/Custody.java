@@ -40,7 +40,7 @@ final class Custody {
     if (user.isToken()) {
       throw ApiException.parameter(parameter, "'" + user + "' is a token: name its user");
     }
-    if (user.name().matches(".*[,;].*")) {
+    if (!user.fitsInList()) {
       throw ApiException.parameter(
           parameter, "a user's name has no comma: lists of users are written with them");
     }
@@ -74,7 +74,7 @@ final class Custody {
             () ->
                 Optional.of(user)
                     .filter(UserId.ROOT::equals)
-                    .map(root -> new UserEntry.User(root, true, 0, "", "", "", "", "")))
+                    .map(root -> UserEntry.User.of(root, true)))
         .orElseThrow(() -> ApiException.failed("no such user ('" + user + "')"));
   }
 }

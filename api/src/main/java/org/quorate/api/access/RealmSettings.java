@@ -4,6 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.api.ApiException;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
@@ -112,12 +114,20 @@ final class RealmSettings {
         .optional("groups-overwrite", Type.BOOLEAN, "Whether a user leaves all others");
   }
 
-  /** As it is shown to people: without what opens a door elsewhere. */
+  /** The known options without secrets; an option that is not known here may be one. */
   static Map<String, Object> shown(Section realm) {
     Map<String, Object> row = new LinkedHashMap<>(realm.properties());
-    row.remove("client-key");
+    row.keySet().removeIf(key -> !has(realm.type(), key) || key.equals("client-key"));
+    realm.get("tfa").ifPresent(tfa -> row.put("tfa", withoutApiKey(tfa)));
     row.put("type", realm.type());
     return row;
+  }
+
+  /** The option {@code tfa} of type yubico has the key for the validation service. */
+  private static String withoutApiKey(String tfa) {
+    return Stream.of(tfa.split(",", -1))
+        .filter(part -> part.matches("(type|digits|step)=\\w+"))
+        .collect(Collectors.joining(","));
   }
 
   /** Refuses a realm that could not work, and settings that belong to others. */

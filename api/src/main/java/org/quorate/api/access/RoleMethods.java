@@ -161,14 +161,7 @@ public final class RoleMethods implements MethodSet {
     users.edit(
         file -> {
           UserEntry.Role role = role(call, file);
-          UserFile out = file.without(role);
-          for (UserEntry.Acl acl : file.all(UserEntry.Acl.class)) {
-            out =
-                out.revoke(
-                    new UserEntry.Acl(
-                        acl.propagate(), acl.path(), acl.holders(), Set.of(role.name())));
-          }
-          return out;
+          return file.without(role).withoutGrantsOf(role.name());
         });
     return null;
   }

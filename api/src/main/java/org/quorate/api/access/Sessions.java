@@ -5,16 +5,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.api.ApiException;
+import org.quorate.api.access.files.UserFiles;
 import org.quorate.model.UserId;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Issues and checks tickets with the keys and the time of now. */
 public final class Sessions {
   private final Supplier<TicketKeys> keys;
+  private final UserFiles users;
   private final ApiTokens tokens;
   private final InstantSource clock;
 
-  public Sessions(Supplier<TicketKeys> keys, ApiTokens tokens, InstantSource clock) {
+  public Sessions(
+      Supplier<TicketKeys> keys, UserFiles users, ApiTokens tokens, InstantSource clock) {
+    this.users = users;
     this.keys = keys;
     this.tokens = tokens;
     this.clock = clock;
@@ -26,8 +30,20 @@ public final class Sessions {
    * @throws ApiException status 401 when it is no good, 500 when there are no keys
    */
   public UserId user(String ticket) {
-    return find(ticket)
-        .orElseThrow(() -> new ApiException(401, "permission denied - invalid PVE ticket"));
+    UserId user =
+        holder(ticket)
+            .orElseThrow(() -> new ApiException(401, "permission denied - invalid PVE ticket"));
+    requireActive(user);
+    return user;
+  }
+
+  /**
+   * Refuses (401) a user or token that does not exist, is disabled or has expired; root@pam too.
+   */
+  public void requireActive(UserId user) {
+    if (!users.active(user)) {
+      throw new ApiException(401, "'" + user + "' does not exist, is disabled or has expired");
+    }
   }
 
   /**
@@ -43,7 +59,12 @@ public final class Sessions {
   }
 
   Optional<UserId> find(String ticket) {
-    return Tickets.check(ticket, now(), keys.get());
+    return holder(ticket).filter(users::active);
+  }
+
+  private Optional<UserId> holder(String ticket) {
+    return Tickets.check(ticket, now(), keys.get())
+        .filter(user -> Tickets.issued(ticket) >= RemovedUsers.ticketsValidFrom(users, user));
   }
 
   /** Refuses (401) a change that does not carry the user's CSRF token. */
@@ -54,7 +75,8 @@ public final class Sessions {
   }
 
   public String ticket(UserId user) {
-    return Tickets.issue(user, now(), keys.get());
+    long time = Math.max(now(), RemovedUsers.ticketsValidFrom(users, user));
+    return Tickets.issue(user, time, keys.get());
   }
 
   /** See {@link Tickets#half}. */

@@ -4,6 +4,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.util.List;
 import javax.crypto.SecretKey;
+import org.quorate.model.Secret;
 
 /**
  * What tickets are made and checked with; the same on every node, so a ticket of one is good on
@@ -13,4 +14,9 @@ import javax.crypto.SecretKey;
  * @param checking /etc/pve/authkey.pub, then the one before it
  * @param csrfSecret from /etc/pve/pve-www.key
  */
-public record TicketKeys(PrivateKey signing, List<PublicKey> checking, SecretKey csrfSecret) {}
+public record TicketKeys(PrivateKey signing, List<PublicKey> checking, SecretKey csrfSecret) {
+  @Override
+  public String toString() {
+    return "TicketKeys[" + Secret.MASK + "]";
+  }
+}

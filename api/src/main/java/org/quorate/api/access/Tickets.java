@@ -16,9 +16,10 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
 
 /**
- * Tickets and CSRF tokens. Ticket: {@code PVE:USER:TIME::SIGNATURE}, TIME in 8 hexadecimal digits,
- * base64 of RSA-SHA1 over what stands before {@code ::}. CSRF token: {@code TIME:HMAC}, base64 of
- * HMAC-SHA256 over {@code TIME:USER}. Times are seconds since 1970.
+ * Tickets and CSRF tokens. Ticket: {@code PVE:USER:TIME::SIGNATURE}, USER as {@link
+ * UserId#toHeaderText} writes it, TIME in 8 hexadecimal digits, base64 of RSA-SHA1 over what stands
+ * before {@code ::}. CSRF token: {@code TIME:HMAC}, base64 of HMAC-SHA256 over {@code TIME:USER}.
+ * Times are seconds since 1970.
  */
 public final class Tickets {
   /** A ticket's life. */
@@ -45,7 +46,7 @@ public final class Tickets {
   private Tickets() {}
 
   public static String issue(UserId user, long now, TicketKeys keys) {
-    String data = String.format("PVE:%s:%08X", user, now);
+    String data = String.format("PVE:%s:%08X", user.toHeaderText(), now);
     return data + "::" + Base64.getEncoder().encodeToString(signed(data, keys));
   }
 
@@ -133,14 +134,16 @@ public final class Tickets {
     }
   }
 
+  /** When a ticket was issued that {@link #check} accepted. */
+  static long issued(String ticket) {
+    int end = ticket.lastIndexOf("::");
+    return Long.parseLong(ticket.substring(ticket.lastIndexOf(':', end - 1) + 1, end), 16);
+  }
+
   private static Optional<UserId> user(String text) {
     try {
-      return Optional.of(
-          UserId.parse(URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8)));
+      return Optional.of(UserId.parseHeaderText(text));
     } catch (InvalidInput refused) {
-      // A half ticket ("!tfa!…") names no user.
-      return Optional.empty();
-    } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }
   }

@@ -79,13 +79,12 @@ public final class TokenMethods implements MethodSet {
   /** A user's tokens with their names. */
   static List<Map<String, Object>> rows(UserFile file, UserId user) {
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (UserEntry.Token token : file.all(UserEntry.Token.class)) {
-      if (token.id().owner().equals(user)) {
-        Map<String, Object> row = row(token);
-        row.put("tokenid", token.id().token());
-        rows.add(row);
-      }
+    for (UserEntry.Token token : file.tokensOf(user)) {
+      Map<String, Object> row = row(token);
+      row.put("tokenid", token.id().token());
+      rows.add(row);
     }
+
     return rows;
   }
 
@@ -140,7 +139,7 @@ public final class TokenMethods implements MethodSet {
           if (file.token(id).isPresent()) {
             throw ApiException.failed("token '" + id.token() + "' of " + owner + " already exists");
           }
-          return file.with(fresh);
+          return TokenLimits.with(file, fresh, call.user());
         });
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("full-tokenid", id.toString());
@@ -150,7 +149,7 @@ public final class TokenMethods implements MethodSet {
   }
 
   private Object change(Call call) {
-    users.edit(file -> file.with(changed(call, token(call, file))));
+    users.edit(file -> TokenLimits.with(file, changed(call, token(call, file)), call.user()));
     UserEntry.Token token = token(call, users.file());
     Map<String, Object> answer = row(token);
     if (call.flag("regenerate", false)) {

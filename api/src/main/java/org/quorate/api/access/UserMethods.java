@@ -20,6 +20,7 @@ import org.quorate.api.access.factors.SecondFactors;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;
 
@@ -127,7 +128,7 @@ public final class UserMethods implements MethodSet {
     texts.put("lastname", user.lastName());
     texts.put("email", user.email());
     texts.put("comment", user.comment());
-    texts.put("keys", user.keys());
+    texts.put("keys", user.keysMarker().orElse(""));
     texts.values().removeIf(String::isEmpty);
     row.putAll(texts);
     return row;
@@ -173,12 +174,16 @@ public final class UserMethods implements MethodSet {
           if (id.equals(UserId.ROOT) || file.user(id).isPresent()) {
             throw ApiException.failed("user '" + id + "' already exists");
           }
-          UserEntry.User fresh = new UserEntry.User(id, true, 0, "", "", "", "", "");
-          return grouped(file.with(changed(call, fresh)), id, call.list("groups"), false);
+          // Tokens may be left from a user of this name whose line was deleted by hand.
+          UserFile out =
+              file.changed(file.tokensOf(id), List.of(changed(call, UserEntry.User.of(id, true))));
+          return grouped(out, id, call.list("groups"), false);
         });
+
     if (kept) {
       passwords.set(id.name(), call.optional("password").orElse(null));
     }
+    SecondFactors.forget(users, List.of(id));
     return null;
   }
 
@@ -212,7 +217,7 @@ public final class UserMethods implements MethodSet {
         call.optional("lastname").orElse(user.lastName()),
         call.optional("email").orElse(user.email()),
         call.optional("comment").orElse(user.comment()),
-        call.optional("keys").orElse(user.keys()));
+        call.optional("keys").map(Secret::of).orElse(user.keys()));
   }
 
   private static void requireGroups(Call call, Iterable<String> groups) {
@@ -234,23 +239,15 @@ public final class UserMethods implements MethodSet {
       throw ApiException.failed("root@pam cannot be deleted");
     }
     call.require("/access/realm/" + id.realm(), "Realm.AllocateUser");
-    List<UserId> gone = new ArrayList<>();
+
     users.edit(
         file -> {
-          UserEntry.User user = Custody.known(file, id);
+          var unused = Custody.known(file, id);
           Custody.requireChange(call, file, id);
-          UserFile out = file.withoutUser(user);
-          for (UserEntry.Token token : file.tokensOf(id)) {
-            gone.add(token.id());
-            out = out.withoutHolder(token.id().toString());
-          }
-          return out.withoutHolder(id.toString());
+          return file.withoutUsers(List.of(id)).withoutHolders(file.holdersOf(List.of(id)));
         });
-    gone.forEach(users::forgetToken);
-    SecondFactors.forget(users, id);
-    if (id.realm().equals(PveRealm.NAME)) {
-      passwords.set(id.name(), null);
-    }
+    RemovedUsers.revokeCredentials(users, List.of(id));
+
     return null;
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.api.console;
 
 import java.util.concurrent.CompletableFuture;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /**
@@ -16,7 +17,7 @@ import org.quorate.model.UserId;
 public record Console(
     String path,
     int port,
-    String ticket,
+    Secret ticket,
     UserId user,
     Shown shown,
     CompletableFuture<Boolean> opened,

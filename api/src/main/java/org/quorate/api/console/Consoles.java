@@ -1,19 +1,20 @@
 package org.quorate.api.console;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -22,20 +23,37 @@ import org.quorate.api.Permission;
 import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
-/** The consoles of this node that were promised and are not open yet. */
+/** The console tickets of this node, and the consoles that were opened with them. */
 public final class Consoles {
   /** As long as Proxmox VE's tickets are good. */
   public static final Duration LIFE = Duration.ofSeconds(40);
 
   private static final int FIRST_PORT = 5900;
   private static final int LAST_PORT = 5999;
+
+  /** Tickets that only root@pam gets, so that it reaches a console whatever others do. */
+  private static final int RESERVED_FOR_ROOT = 10;
+
+  /** Unused tickets of a user and the user's tokens. Clients use a ticket at once. */
+  private static final int MAX_TICKETS_PER_USER = 25;
+
+  /** Open or promised. Each is a task, so this leaves half of the user's tasks for other work. */
+  private static final int MAX_CONSOLES_PER_USER = 50;
+
+  /** Likewise half of the tasks of root@pam, which HA needs. */
+  private static final int MAX_CONSOLES_OF_ROOT = 100;
+
   private static final int TICKET_BYTES = 30;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final LongSupplier nanoTime;
   private final Map<Integer, Promise> promised = new HashMap<>();
+
+  /** Added when their ticket is used; those that ended are dropped at the next promise. */
+  private final List<Console> open = new ArrayList<>();
 
   private record Promise(Console console, long until) {}
 
@@ -55,11 +73,17 @@ public final class Consoles {
   public Map<String, Object> offer(Call call, String id, Shown shown) {
     Console console = promise(path(call, id), call.user(), shown);
     String type = id.isEmpty() ? "vncshell" : "vncproxy";
-    String upid =
-        call.tasks().start(type, id, call.user(), log -> accompany(console, log)).toString();
+    String upid;
+    try {
+      upid = call.tasks().start(type, id, call.user(), log -> accompany(console, log)).toString();
+    } catch (ApiException refused) {
+      console.ended().complete(true);
+      throw refused;
+    }
+
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("port", console.port());
-    answer.put("ticket", console.ticket());
+    answer.put("ticket", console.ticket().reveal());
     answer.put("user", call.user().toString());
     answer.put("upid", upid);
     return answer;
@@ -111,12 +135,16 @@ public final class Consoles {
    */
   public synchronized Console promise(String path, UserId user, Shown shown) {
     long now = nanoTime.getAsLong();
-    promised.values().removeIf(promise -> promise.until - now < 0);
+    promised
+        .values()
+        .removeIf(promise -> promise.until - now < 0 || promise.console.ended().isDone());
+    open.removeIf(console -> console.ended().isDone());
+    requireRoom(user);
     for (int port = FIRST_PORT; port <= LAST_PORT; port++) {
       if (!promised.containsKey(port)) {
         byte[] secret = new byte[TICKET_BYTES];
         RANDOM.nextBytes(secret);
-        String ticket = "PVEVNC:" + Base64.getEncoder().encodeToString(secret);
+        Secret ticket = Secret.of("PVEVNC:" + Base64.getEncoder().encodeToString(secret));
         Console console =
             new Console(
                 path,
@@ -130,7 +158,35 @@ public final class Consoles {
         return console;
       }
     }
-    throw ApiException.failed("too many consoles are being opened: try again in a minute");
+    throw noTicketLeft();
+  }
+
+  private void requireRoom(UserId caller) {
+    boolean root = caller.equals(UserId.ROOT);
+    UserId user = caller.owner();
+    // The tokens of root@pam count as an ordinary user, apart from root@pam itself.
+    Predicate<Console> own =
+        console ->
+            console.user().owner().equals(user) && console.user().equals(UserId.ROOT) == root;
+    long tickets = promised.values().stream().map(Promise::console).filter(own).count();
+    if (!root && tickets >= MAX_TICKETS_PER_USER) {
+      throw ApiException.failed(
+          "user '%s' has %d unused console tickets on this node, which is the limit: try again in a minute"
+              .formatted(user, MAX_TICKETS_PER_USER));
+    }
+    int limit = root ? MAX_CONSOLES_OF_ROOT : MAX_CONSOLES_PER_USER;
+    if (tickets + open.stream().filter(own).count() >= limit) {
+      throw ApiException.failed(
+          "too many consoles: user '%s' has %d consoles on this node, which is the limit: close some"
+              .formatted(user, limit));
+    }
+    if (!root && promised.size() > LAST_PORT - FIRST_PORT - RESERVED_FOR_ROOT) {
+      throw noTicketLeft();
+    }
+  }
+
+  private static ApiException noTicketLeft() {
+    return ApiException.failed("too many consoles are being opened: try again in a minute");
   }
 
   /**
@@ -146,6 +202,7 @@ public final class Consoles {
   public synchronized Console take(String path, UserId user, int port, String ticket) {
     Console console = find(path, user, port, ticket);
     promised.remove(port);
+    open.add(console);
     console.opened().complete(true);
     return console;
   }
@@ -158,7 +215,8 @@ public final class Consoles {
     return promised.values().stream()
         .filter(promise -> promise.until - nanoTime.getAsLong() >= 0)
         .map(Promise::console)
-        .filter(console -> console.user().equals(user) && same(console.ticket(), ticket))
+        .filter(
+            console -> console.user().equals(user) && console.ticket().equals(Secret.of(ticket)))
         .map(console -> console.path().replaceFirst(".*/qemu/", "/vms/"))
         .findFirst();
   }
@@ -168,12 +226,7 @@ public final class Consoles {
         .filter(promise -> promise.until - nanoTime.getAsLong() >= 0)
         .map(Promise::console)
         .filter(console -> console.path().equals(path) && console.user().equals(user))
-        .filter(console -> same(console.ticket(), ticket))
+        .filter(console -> console.ticket().equals(Secret.of(ticket)))
         .orElseThrow(() -> new ApiException(401, "invalid PVEVNC ticket: ask for a new one"));
-  }
-
-  private static boolean same(String a, String b) {
-    return MessageDigest.isEqual(
-        a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
   }
 }

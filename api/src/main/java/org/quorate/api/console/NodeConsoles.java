@@ -44,11 +44,17 @@ public final class NodeConsoles implements ConsoleOpener {
     if (user == null) {
       throw new ApiException(401, "No ticket");
     }
-    return ConsoleSocket.open(
+    Console console =
         consoles.take(
             "/nodes/" + me + path.group(2),
             user,
             Integer.parseInt(given.getOrDefault("port", "0")),
-            given.getOrDefault("vncticket", "")));
+            given.getOrDefault("vncticket", ""));
+    try {
+      return ConsoleSocket.open(console);
+    } catch (IOException | RuntimeException failed) {
+      console.ended().complete(true); // Otherwise its task would run for ever.
+      throw failed;
+    }
   }
 }

@@ -27,7 +27,7 @@ final class TerminalStream {
   record Size(int columns, int rows) {}
 
   TerminalStream(Console console) {
-    greeting = console.user() + ":" + console.ticket();
+    greeting = console.user() + ":" + console.ticket().reveal();
   }
 
   /** Whether the client has said who it is. */

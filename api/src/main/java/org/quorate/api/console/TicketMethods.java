@@ -21,7 +21,7 @@ public final class TicketMethods implements MethodSet {
   private final BiFunction<UserId, String, Set<String>> privileges;
 
   /**
-   * @param privileges that a user has on a path
+   * @param privileges that a user has on a path; none when the user is disabled or has expired
    */
   public TicketMethods(Consoles consoles, BiFunction<UserId, String, Set<String>> privileges) {
     this.consoles = consoles;
@@ -57,8 +57,8 @@ public final class TicketMethods implements MethodSet {
     if (consoles.opens(user, call.string("vncticket")).filter(path::equals).isEmpty()) {
       throw new ApiException(401, "permission denied - invalid PVEVNC ticket");
     }
-    if (!user.equals(UserId.ROOT)
-        && !privileges.apply(user, path).containsAll(call.list("privs"))) {
+    Set<String> held = privileges.apply(user, path);
+    if (held.isEmpty() || !held.containsAll(call.list("privs"))) {
       throw new ApiException(403, "Permission check failed (" + path + ")");
     }
     return null;

@@ -249,7 +249,7 @@ public final class ApiDaemon implements AutoCloseable {
             storages, settings.node(), new StorageFile(tree, fileLocks::hold), configs::user);
     ApiTokens tokens = new ApiTokens(users, () -> cluster.info().foreign());
     PveRealm pve = new PveRealm(users);
-    sessions = new Sessions(new TicketKeyFiles(settings.etcPve()), tokens, clock);
+    sessions = new Sessions(new TicketKeyFiles(settings.etcPve()), users, tokens, clock);
 
     List<MethodSet> methods = new ArrayList<>();
     methods.add(new HostMethods(host, clock));
@@ -455,7 +455,10 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new ConsoleMethods(guests, consoles));
     methods.add(new ShellMethods(consoles));
     methods.add(
-        new TicketMethods(consoles, (user, path) -> users.decision().on(user, path).keySet()));
+        new TicketMethods(
+            consoles,
+            (user, path) ->
+                users.active(user) ? users.decision().on(user, path).keySet() : Set.of()));
     NodeGuests nodeGuests = new NodeGuests(guests, crmCommands, configs::datacenterCfg);
     methods.add(new BulkMethods(nodeGuests));
     methods.add(new ClusterBulkMethods(guests::everywhere, this::asked));

@@ -23,6 +23,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
+import org.quorate.api.JsonParameters;
 import org.quorate.api.OtherNodes;
 import org.quorate.api.Page;
 import org.quorate.api.PlainText;
@@ -32,6 +33,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.console.ConsoleEnd;
 import org.quorate.api.pki.NodeTls;
 import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -156,17 +158,24 @@ public final class HttpsNodes implements OtherNodes {
     headers.put("PVEClientIP", request.caller().address());
     UserId user = request.caller().user();
     if (user != null) {
-      headers.put("Quorate-User", user.toString());
+      headers.put("Quorate-User", user.toHeaderText());
     }
-    String ticket = request.caller().ticket();
+    Secret ticket = request.caller().ticket();
     if (ticket != null) {
-      headers.put("Cookie", "PVEAuthCookie=" + ticket);
+      headers.put("Cookie", "PVEAuthCookie=" + cookieValue(ticket.reveal()));
     }
-    String csrf = request.caller().csrf();
+    Secret csrf = request.caller().csrf();
     if (csrf != null) {
-      headers.put("CSRFPreventionToken", csrf);
+      headers.put("CSRFPreventionToken", csrf.reveal());
     }
     return headers;
+  }
+
+  /** Tickets of earlier releases contain the user's name as it is, which a cookie may not hold. */
+  private static String cookieValue(String ticket) {
+    return ticket.matches("[A-Za-z0-9:@._+/=-]*")
+        ? ticket
+        : URLEncoder.encode(ticket, StandardCharsets.UTF_8);
   }
 
   private static HttpRequest http(Address address, Request request) {
@@ -209,12 +218,20 @@ public final class HttpsNodes implements OtherNodes {
     return out.toString();
   }
 
-  /** Values joined by NUL are lists again on the other side. */
+  /**
+   * Values joined by NUL are lists again on the other side. They go as repeated keys, unless those
+   * would exceed the limit on parameters, as a long JSON array may.
+   */
   private static String form(Map<String, String> parameters) {
     List<String> pairs = new ArrayList<>();
+    long items =
+        parameters.values().stream()
+            .mapToLong(value -> 1 + value.chars().filter(c -> c == 0).count())
+            .sum();
+    boolean repeat = items <= JsonParameters.MAX_PARAMETERS;
     parameters.forEach(
         (name, value) -> {
-          for (String item : value.split("\0", -1)) {
+          for (String item : repeat ? value.split("\0", -1) : new String[] {value}) {
             pairs.add(
                 URLEncoder.encode(name, StandardCharsets.UTF_8)
                     + "="

@@ -12,7 +12,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import org.quorate.api.access.users.UserFile;
+import org.quorate.api.access.AccessNotices;
 import org.quorate.api.backup.JobList;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.guest.config.VmConfig;
@@ -73,9 +73,7 @@ public final class ConfigNotices implements MethodSet {
           .tree()
           .file(StorageConfig.PATH)
           .ifPresent(file -> notices.addAll(StorageConfig.parse(file).notices()));
-      files.tree().read(UserFile.PATH).map(UserFile::parse).stream()
-          .flatMap(users -> users.notices().stream())
-          .forEach(notice -> notices.add(notice.in(UserFile.PATH)));
+      notices.addAll(AccessNotices.read(files.tree()));
       notices.addAll(new HaFileNotices(files).read());
       notices.addAll(JobList.notices(files.tree()));
       for (var home : files.homes().entrySet()) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.quorate.api.ApiException;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The web console, which the module web builds: its page at {@code /}, and what that loads from
@@ -101,7 +102,10 @@ final class Console implements Handler {
 
   private static Optional<ConsoleFile> read(String name, String type) {
     try (InputStream in = Console.class.getResourceAsStream(BASE + name)) {
-      return in == null ? Optional.empty() : Optional.of(new ConsoleFile(type, in.readAllBytes()));
+      return in == null
+          ? Optional.empty()
+          : Optional.of(
+              new ConsoleFile(type, ReadLimit.DEFAULT.readBytes(in, "console file " + name)));
     } catch (IOException damaged) {
       throw new UncheckedIOException(damaged);
     }

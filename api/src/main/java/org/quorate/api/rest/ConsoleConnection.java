@@ -7,6 +7,7 @@ import io.helidon.webserver.spi.ServerConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.quorate.api.ApiException;
 import org.quorate.api.console.ConsoleEnd;
 import org.slf4j.Logger;
@@ -19,7 +20,11 @@ final class ConsoleConnection implements ServerConnection {
   private final ConnectionContext browser;
   private final ConsoleEnd console;
 
-  ConsoleConnection(ConnectionContext browser, ConsoleEnd console) {
+  /** Asked before each frame of the client: a user who is disabled loses the open console too. */
+  private final BooleanSupplier lockedOut;
+
+  ConsoleConnection(ConnectionContext browser, ConsoleEnd console, BooleanSupplier lockedOut) {
+    this.lockedOut = lockedOut;
     this.browser = browser;
     this.console = console;
   }
@@ -31,6 +36,10 @@ final class ConsoleConnection implements ServerConnection {
       boolean open = true;
       while (open) {
         Frames.Frame frame = Frames.read(count -> browser.dataReader().readBytes(count));
+        if (lockedOut.getAsBoolean()) {
+          write(Frames.CLOSE, new byte[] {3, (byte) 0xf0}); // 1008: policy violation
+          break;
+        }
         switch (frame.kind()) {
           case Frames.CONTINUATION, Frames.TEXT, Frames.BINARY ->
               console.send(frame.content(), piece -> write(Frames.BINARY, piece));

@@ -88,7 +88,7 @@ final class ConsoleUpgrade implements Http1Upgrader {
         console.close();
         throw gone;
       }
-      return new ConsoleConnection(context, console);
+      return new ConsoleConnection(context, console, () -> identification.isLockedOut(caller));
     } catch (ApiException | IOException refused) {
       LOG.info("console not opened: {}", refused.getMessage());
       return null;

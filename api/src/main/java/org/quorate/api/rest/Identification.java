@@ -9,6 +9,7 @@ import org.quorate.api.Caller;
 import org.quorate.api.Verb;
 import org.quorate.api.access.Sessions;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /** Finds out who sent a request. */
@@ -28,7 +29,13 @@ final class Identification {
       Optional<String> userHeader,
       boolean forwarded,
       Optional<String> clientAddress,
-      String peerAddress) {}
+      String peerAddress) {
+    /** Without the credentials. */
+    @Override
+    public String toString() {
+      return "request from " + peerAddress;
+    }
+  }
 
   private final Sessions sessions;
   private final Predicate<Certificate[]> nodes;
@@ -55,9 +62,14 @@ final class Identification {
       return new Caller(null, address, null, null, evidence.forwarded());
     }
     if (trusted && evidence.userHeader().isPresent()) {
-      return new Caller(
-          named(evidence.userHeader().get()), address, null, null, evidence.forwarded(), true);
+      UserId user = named(evidence.userHeader().get());
+      // Commands on a host and calls between nodes have no ticket, and work while root is disabled.
+      if (Credentials.ticket(evidence.cookies(), evidence.authorization()).isPresent()) {
+        sessions.requireActive(user);
+      }
+      return new Caller(user, address, null, null, evidence.forwarded(), true);
     }
+
     Optional<String> token = Credentials.apiToken(evidence.authorization());
     if (token.isPresent()) {
       // No browser sends this header by itself, so that no other site can borrow it.
@@ -68,15 +80,30 @@ final class Identification {
             .orElseThrow(() -> new ApiException(401, "No ticket"));
     UserId user = sessions.user(ticket);
     if (verb == Verb.GET) {
-      return new Caller(user, address, ticket, null, evidence.forwarded());
+      return new Caller(user, address, Secret.of(ticket), null, evidence.forwarded());
     }
-    sessions.requireCsrf(user, evidence.csrf().orElse(""));
-    return new Caller(user, address, ticket, evidence.csrf().orElse(null), evidence.forwarded());
+    String csrf = evidence.csrf().orElse("");
+    sessions.requireCsrf(user, csrf);
+    return new Caller(user, address, Secret.of(ticket), Secret.of(csrf), evidence.forwarded());
+  }
+
+  /** Whether a caller who was identified earlier has since been disabled, removed or expired. */
+  boolean isLockedOut(Caller caller) {
+    UserId user = caller.user();
+    try {
+      if (user != null) {
+        sessions.requireActive(user);
+      }
+      return false;
+    } catch (ApiException refused) {
+      // An open console outlives a restart of the cluster file system.
+      return refused.status() == 401;
+    }
   }
 
   private static UserId named(String text) {
     try {
-      return UserId.parse(text);
+      return UserId.parseHeaderText(text);
     } catch (InvalidInput malformed) {
       throw new ApiException(401, "Authentication failed!");
     }

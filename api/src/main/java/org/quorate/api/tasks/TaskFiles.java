@@ -4,15 +4,18 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.quorate.model.Upid;
 
 /**
@@ -24,6 +27,9 @@ final class TaskFiles {
   /** About 2,500 tasks; two such files are kept. */
   static final long MAX_INDEX_BYTES = 256 * 1024;
 
+  /** NAME_MAX of Linux file systems. */
+  private static final int MAX_NAME_BYTES = 255;
+
   private static final String INDEX = "index";
   private static final String OLD_INDEX = "index.1";
   private static final String ACTIVE = "active";
@@ -34,9 +40,27 @@ final class TaskFiles {
     this.directory = directory;
   }
 
+  /** Creates the directory and closes it to the host's other accounts: logs tell of all tenants. */
+  void restrictAccess() throws IOException {
+    Files.createDirectories(directory);
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
+  }
+
   Path log(Upid upid) {
     String start = String.format("%08X", upid.startTime());
-    return directory.resolve(start.substring(start.length() - 1)).resolve(upid.toString());
+    Path parent = directory.resolve(start.substring(start.length() - 1));
+    String name = upid.toString();
+    if (name.length() <= MAX_NAME_BYTES && name.chars().allMatch(c -> c < 0x80)) {
+      return parent.resolve(name);
+    }
+    // The user's name makes it too long for a file name, or the daemon's locale may not encode it.
+    Path hashed = parent.resolve("UPID-" + DigestUtils.sha256Hex(name));
+    try {
+      Path ofEarlierRelease = parent.resolve(name);
+      return Files.exists(ofEarlierRelease) ? ofEarlierRelease : hashed;
+    } catch (InvalidPathException notEncodable) {
+      return hashed;
+    }
   }
 
   Writer openLog(Upid upid) throws IOException {

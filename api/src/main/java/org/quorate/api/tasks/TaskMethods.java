@@ -23,10 +23,15 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Upid;
+import org.quorate.model.io.ReadLimit;
 
 /** The tasks of a node: list, state, log, stop. */
 public final class TaskMethods implements MethodSet {
   private static final int DEFAULT_LIMIT = 50;
+
+  /** Above the 4 Mi characters that a task may write, at three bytes each. */
+  private static final ReadLimit LOG_LIMIT = ReadLimit.mebibytes(16);
+
   private static final Type COUNT = Type.integer(0, Integer.MAX_VALUE);
   private static final Type TIME = Type.integer(0, 0xFFFF_FFFFL);
 
@@ -148,7 +153,7 @@ public final class TaskMethods implements MethodSet {
   private Object status(Call call) {
     Upid upid = upid(call, "Sys.Audit");
     Map<String, Object> out = identity(upid);
-    int token = upid.user().indexOf('!');
+    int token = upid.user().indexOf('!', upid.user().lastIndexOf('@'));
     if (token > 0) {
       out.put("user", upid.user().substring(0, token));
       out.put("tokenid", upid.user().substring(token + 1));
@@ -167,7 +172,7 @@ public final class TaskMethods implements MethodSet {
     Upid upid = upid(call, "Sys.Audit");
     if (call.flag("download", false)) {
       requireKnown(upid);
-      return new PlainText(Files.readString(tasks.log(upid)));
+      return new PlainText(LOG_LIMIT.readString(tasks.log(upid)));
     }
     int start = call.integer("start", 0);
     int limit = call.integer("limit", DEFAULT_LIMIT);

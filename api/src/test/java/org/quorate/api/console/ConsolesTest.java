@@ -41,26 +41,29 @@ class ConsolesTest {
     Console console = consoles.promise(GUEST, UserId.ROOT, SCREEN);
     UserId other = UserId.parse("bob@pve");
     int port = console.port();
-    assertThatThrownBy(() -> consoles.take(GUEST, other, port, console.ticket()))
+    assertThatThrownBy(() -> consoles.take(GUEST, other, port, console.ticket().reveal()))
         .isInstanceOf(ApiException.class);
-    assertThatThrownBy(() -> consoles.take(GUEST + "1", UserId.ROOT, port, console.ticket()))
+    assertThatThrownBy(
+            () -> consoles.take(GUEST + "1", UserId.ROOT, port, console.ticket().reveal()))
         .isInstanceOf(ApiException.class);
     assertThatThrownBy(() -> consoles.take(GUEST, UserId.ROOT, port, "PVEVNC:"))
         .isInstanceOf(ApiException.class);
-    consoles.check(GUEST, UserId.ROOT, port, console.ticket());
-    assertThat(consoles.take(GUEST, UserId.ROOT, port, console.ticket())).isSameAs(console);
-    assertThatThrownBy(() -> consoles.take(GUEST, UserId.ROOT, port, console.ticket()))
+    consoles.check(GUEST, UserId.ROOT, port, console.ticket().reveal());
+    assertThat(consoles.take(GUEST, UserId.ROOT, port, console.ticket().reveal()))
+        .isSameAs(console);
+    assertThatThrownBy(() -> consoles.take(GUEST, UserId.ROOT, port, console.ticket().reveal()))
         .hasMessageContaining("ask for a new one");
     Console late = consoles.promise(GUEST, UserId.ROOT, SCREEN);
     now.addAndGet(Consoles.LIFE.toNanos() + 1);
-    assertThatThrownBy(() -> consoles.check(GUEST, UserId.ROOT, late.port(), late.ticket()))
+    assertThatThrownBy(
+            () -> consoles.check(GUEST, UserId.ROOT, late.port(), late.ticket().reveal()))
         .isInstanceOf(ApiException.class);
   }
 
   @Test
   void whoeverCarriesAConsoleAsksWhoseTheTicketIs() {
     UserId bob = UserId.parse("bob@pve");
-    String ticket = consoles.promise(GUEST, bob, SCREEN).ticket();
+    String ticket = consoles.promise(GUEST, bob, SCREEN).ticket().reveal();
     MethodTable table =
         new MethodTable(List.of(new TicketMethods(consoles, (user, path) -> Set.of("VM.Console"))));
     Map<String, String> question = new HashMap<>();
@@ -131,7 +134,7 @@ class ConsolesTest {
     Console console = new Consoles(now::get).promise(GUEST, UserId.ROOT, SERIAL);
     TerminalStream terminal = new TerminalStream(console);
     byte[] all =
-        ("root@pam:" + console.ticket() + "\n0:3:a:b1:80:24:20:2:é2")
+        ("root@pam:" + console.ticket().reveal() + "\n0:3:a:b1:80:24:20:2:é2")
             .getBytes(StandardCharsets.UTF_8);
     ByteArrayOutputStream input = new ByteArrayOutputStream();
     for (int at = 0; at < all.length; at += size) {

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -96,7 +97,7 @@ class ConsoleTest {
         "?port="
             + console.port()
             + "&vncticket="
-            + URLEncoder.encode(console.ticket(), StandardCharsets.UTF_8);
+            + URLEncoder.encode(console.ticket().reveal(), StandardCharsets.UTF_8);
     HttpClient client = HttpClient.newBuilder().sslContext(node.tls.asking(node.name)).build();
     return client
         .newWebSocketBuilder()
@@ -155,11 +156,30 @@ class ConsoleTest {
   }
 
   @Test
+  void disablingTheUserClosesAnOpenConsole() throws Exception {
+    Console console =
+        beta.consoles.promise(GUEST, UserId.ROOT, new Shown.Screen(dir.resolve("screen")));
+    WebSocket browser = open(alpha, console);
+    Files.writeString(dir.resolve("pve/user.cfg"), "user:root@pam:0:0::::::\n");
+    browser.sendBinary(bytes("key"), true).get();
+    assertThat(next()).isEqualTo("closed 1008");
+  }
+
+  @Test
+  void aConsoleThatCannotBeOpenedEnds() {
+    Console console =
+        beta.consoles.promise(GUEST, UserId.ROOT, new Shown.Screen(dir.resolve("missing")));
+    assertThatThrownBy(() -> open(beta, console))
+        .hasCauseInstanceOf(WebSocketHandshakeException.class);
+    assertThat(console.ended()).isDone();
+  }
+
+  @Test
   void aTerminalSaysFirstWhoseItIs() throws Exception {
     Console console =
         beta.consoles.promise(GUEST, UserId.ROOT, new Shown.SerialPort(dir.resolve("screen")));
     WebSocket browser = open(beta, console);
-    browser.sendText("root@pam:" + console.ticket() + "\n", true).get();
+    browser.sendText("root@pam:" + console.ticket().reveal() + "\n", true).get();
     assertThat(next()).isEqualTo("OK");
     browser.sendText("1:80:24:0:6:uname\n2", true).get();
     assertThat(next()).isEqualTo("uname\n");
@@ -175,7 +195,7 @@ class ConsoleTest {
     List<String> shell = List.of("setsid", "agetty", "--skip-login", "--login-program", "/bin/sh");
     Console console = beta.consoles.promise("/nodes/beta", UserId.ROOT, new Shown.Shell(shell));
     WebSocket browser = open(alpha, console);
-    browser.sendText("root@pam:" + console.ticket() + "\n1:101:31:", true).get();
+    browser.sendText("root@pam:" + console.ticket().reveal() + "\n1:101:31:", true).get();
     assertThat(next()).startsWith("OK");
     awaitText("[#$] $"); // what is typed before is lost: agetty empties the line
     browser.sendText("0:15:stty size; tty\r", true).get();

@@ -86,6 +86,25 @@ class OpenIdLoginTest {
   }
 
   @Test
+  void aRealmThatRequiresASecondFactorRefusesTheProvidersWordAlone() throws IOException {
+    realm("autocreate", "1");
+    Path realms = directory.resolve("pve/domains.cfg");
+    Files.writeString(realms, Files.readString(realms).strip() + "\n\ttfa type=oath\n");
+    assertThat(login(BACK).status()).isEqualTo(401);
+    assertThat(node.failures.getLast()).contains("'tfa'");
+  }
+
+  @Test
+  void aNameChosenAtTheProviderIsNotReadAsAnother() {
+    realm("autocreate", "1");
+    issuer.user.put("sub", "%61dmin");
+    String ticket = data(login(BACK)).path("ticket").asString("");
+    assertThat(node.sessions.user(ticket)).hasToString("%61dmin@sso");
+    issuer.user.put("sub", "admin@pve,\u2028");
+    assertThat(login(BACK).status()).isEqualTo(401);
+  }
+
+  @Test
   void whoComesFromTheProviderIsKnownAndInHisGroups() throws IOException {
     realm(
         "autocreate",

@@ -21,14 +21,15 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Verb;
 import org.quorate.api.access.factors.Totp;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Logins with something besides the password, as browsers and scripts make them. */
 class SecondFactorStoryTest {
   private static final String ACCESS = "/api2/json/access";
-  private static final Totp APP = new Totp("GEZDGNBVGY3TQOJQ", "SHA1", 6, 30);
-  private static final String SHOWN = "otpauth://totp/anna?secret=" + APP.secret();
+  private static final Totp APP = new Totp(Secret.of("GEZDGNBVGY3TQOJQ"), "SHA1", 6, 30);
+  private static final String SHOWN = "otpauth://totp/anna?secret=" + APP.secret().reveal();
 
   /** What fail2ban's filter for Proxmox VE has looked for since it was published. */
   private static final Pattern FAIL2BAN =

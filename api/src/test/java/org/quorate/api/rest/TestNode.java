@@ -93,7 +93,7 @@ public final class TestNode implements AutoCloseable {
             new Tree(etcPve, Tree.LIMIT), (file, edit) -> edit.call(), InstantSource.system());
     ApiTokens apiTokens = new ApiTokens(users, () -> foreign);
     PveRealm pve = new PveRealm(users);
-    sessions = new Sessions(() -> ticketKeys, apiTokens, InstantSource.system());
+    sessions = new Sessions(() -> ticketKeys, users, apiTokens, InstantSource.system());
     tasks =
         TaskList.open(name, logs.resolve(node), InstantSource.system(), () -> {}, OnBehalf.NOBODY);
     others = new HttpsNodes(tls, peer -> Optional.ofNullable(peers.get(peer)));

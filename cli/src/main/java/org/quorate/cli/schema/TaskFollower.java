@@ -45,7 +45,7 @@ public final class TaskFollower {
   /** Prints a task's log until the task ends, and returns its exit status. */
   public static String await(Session session, Upid upid, PrintStream log)
       throws InterruptedException {
-    String task = "/nodes/" + upid.node() + "/tasks/" + upid;
+    String task = "/nodes/" + upid.node() + "/tasks/" + upid.pathSegment();
     long began = System.nanoTime();
     boolean here = upid.node().equals(session.node()); // others may be of an earlier release
     int shown = 0;

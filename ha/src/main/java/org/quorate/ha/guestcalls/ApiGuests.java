@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.Upid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -192,7 +193,7 @@ public final class ApiGuests implements Guests {
   private void cancelTask(ServiceId sid, String action, String upid) {
     try {
       LOG.info("{}{}: asked to end", sid, action);
-      var unused = api.call("DELETE", node + "/tasks/" + upid, Map.of());
+      var unused = api.call("DELETE", node + "/tasks/" + Upid.pathSegment(upid), Map.of());
     } catch (IOException failed) {
       LOG.warn("{}{}: cannot be ended: {}", sid, action, failed.getMessage());
     }
@@ -267,7 +268,8 @@ public final class ApiGuests implements Guests {
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     while (System.nanoTime() < deadline) {
-      JsonNode status = whenPresent("GET", node + "/tasks/" + upid + "/status", Map.of());
+      JsonNode status =
+          whenPresent("GET", node + "/tasks/" + Upid.pathSegment(upid) + "/status", Map.of());
       if (!status.path("status").asString("").equals("running")) {
         String end = status.path("exitstatus").asString("unexpected status");
         LOG.info("{}{}: {}", sid, action, end);

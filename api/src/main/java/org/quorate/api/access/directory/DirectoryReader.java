@@ -171,8 +171,7 @@ final class DirectoryReader {
     }
     String name = own.getFirst();
     try {
-      var unused = new UserId(name, realm.id());
-      if (name.matches(".*[,;].*")) {
+      if (!new UserId(name, realm.id()).fitsInList()) {
         throw new InvalidInput("a name with a comma");
       }
       names.put(new LdapName(entryName), name);
@@ -216,7 +215,7 @@ final class DirectoryReader {
       return;
     }
     for (String member : values(entry.getAttributes().get(MEMBER_NAMES))) {
-      if (users.containsValue(member)) {
+      if (all.users().containsKey(member)) {
         members.add(member);
       }
     }

@@ -1,9 +1,14 @@
 package org.quorate.api.access.directory;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.quorate.api.ApiException;
 import org.quorate.api.access.files.UserFiles;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.LineNotice;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
@@ -11,6 +16,9 @@ import org.quorate.model.config.SectionConfig;
 public final class RealmFile {
   /** Below {@code /etc/pve}. */
   public static final String PATH = "domains.cfg";
+
+  private static final String TFA = "tfa";
+  private static final Pattern TFA_LINE = Pattern.compile("(?iU)\\s*tfa\\b");
 
   private final UserFiles files;
 
@@ -24,6 +32,43 @@ public final class RealmFile {
 
   public Optional<Section> realm(String name) {
     return read().section(name);
+  }
+
+  /**
+   * Whether users of the realm must have a second factor: it has the option {@code tfa}, with any
+   * value. When a line with that option was skipped, its realm is unknown and it holds for all.
+   */
+  public boolean requiresSecondFactor(String realm) {
+    String text = files.text(PATH);
+    SectionConfig config = SectionConfig.parse(text);
+    return config.section(realm).flatMap(section -> section.get(TFA)).isPresent()
+        || hasStrayTfaLine(text, config);
+  }
+
+  private static boolean hasStrayTfaLine(String text, SectionConfig config) {
+    long read = config.sections().stream().filter(realm -> realm.get(TFA).isPresent()).count();
+    return text.lines().filter(line -> TFA_LINE.matcher(line).lookingAt()).count() > read;
+  }
+
+  /** What was skipped in this text of the file. Lines are not quoted: they may hold secrets. */
+  public static List<FileNotice> notices(String text) {
+    SectionConfig config = SectionConfig.parse(text);
+    List<FileNotice> notices = new ArrayList<>();
+    for (LineNotice problem : config.problems()) {
+      notices.add(
+          new FileNotice(
+              PATH,
+              problem.line(),
+              "skipped: it is malformed, repeats a realm or option, or is outside a section"));
+    }
+    if (hasStrayTfaLine(text, config)) {
+      notices.add(
+          new FileNotice(
+              PATH,
+              0,
+              "a 'tfa' option belongs to no realm, so all realms require a second factor"));
+    }
+    return notices;
   }
 
   /** A realm whose users a directory knows. */

@@ -1,14 +1,17 @@
 package org.quorate.api.access.directory;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;
 
@@ -33,40 +36,41 @@ record RealmSync(UserFile file, List<String> lines, List<UserId> gone) {
   }
 
   private RealmSync users(String realm, Map<String, Map<String, String>> known, SyncOptions wish) {
-    UserFile out = file;
+    List<UserEntry> put = new ArrayList<>();
     for (Map.Entry<String, Map<String, String>> one : known.entrySet()) {
       UserId id = new UserId(one.getKey(), realm);
-      boolean isNew = out.user(id).isEmpty();
-      UserEntry.User old =
-          out.user(id)
-              .orElseGet(() -> new UserEntry.User(id, wish.enableNew(), 0, "", "", "", "", ""));
+      if (file.isDamaged(id)) {
+        lines.add("skipping user '" + id + "': its line in user.cfg cannot be read");
+        continue;
+      }
+      boolean isNew = file.user(id).isEmpty();
+      UserEntry.User old = file.user(id).orElseGet(() -> UserEntry.User.of(id, wish.enableNew()));
       UserEntry.User user = changed(old, one.getValue(), wish.removed().contains(PROPERTIES));
       if (isNew || !user.equals(old)) {
         lines.add((isNew ? "adding user '" : "changing user '") + id + "'");
-        out = out.with(user);
+        put.add(user);
       }
     }
+    UserFile out = file.changed(List.of(), put);
     if (known.isEmpty()) {
       lines.add("the directory names no user: nobody is taken away");
       return new RealmSync(out, lines, gone);
     }
+    List<UserId> vanished = new ArrayList<>();
     for (UserEntry.User user : file.all(UserEntry.User.class)) {
       if (!user.id().realm().equals(realm) || known.containsKey(user.id().name())) {
         continue;
       }
+      vanished.add(user.id());
       if (wish.removed().contains(ENTRY)) {
         lines.add("removing user '" + user.id() + "'");
         gone.add(user.id());
-        out = out.withoutUser(user);
-      }
-      if (wish.removed().contains(ACL)) {
-        out = out.withoutHolder(user.id().toString());
-        for (UserEntry.Token token : file.tokensOf(user.id())) {
-          out = out.withoutHolder(token.id().toString());
-        }
       }
     }
-    return new RealmSync(out, lines, gone);
+    if (wish.removed().contains(ACL)) {
+      out = out.withoutHolders(file.holdersOf(vanished));
+    }
+    return new RealmSync(out.withoutUsers(gone), lines, gone);
   }
 
   /**
@@ -86,32 +90,34 @@ record RealmSync(UserFile file, List<String> lines, List<UserId> gone) {
         text.apply("lastname", user.lastName()),
         text.apply("email", user.email()),
         text.apply("comment", user.comment()),
-        said.getOrDefault("keys", user.keys()));
+        Optional.ofNullable(said.get("keys")).map(Secret::of).orElse(user.keys()));
   }
 
   private RealmSync groups(String realm, Map<String, Set<String>> known, SyncOptions wish) {
     String end = "-" + realm;
-    UserFile out = file;
+    List<UserEntry> put = new ArrayList<>();
     for (Map.Entry<String, Set<String>> one : known.entrySet()) {
       String name = one.getKey() + end;
-      UserFile now = out;
+
       Set<String> members =
           one.getValue().stream()
               .map(member -> new UserId(member, realm))
-              .filter(member -> now.user(member).isPresent())
+              .filter(member -> file.user(member).isPresent())
               .map(UserId::toString)
               .collect(Collectors.toCollection(TreeSet::new));
-      boolean isNew = out.group(name).isEmpty();
-      String comment = out.group(name).map(UserEntry.Group::comment).orElse("");
-      if (isNew || !out.group(name).orElseThrow().members().equals(members)) {
+      boolean isNew = file.group(name).isEmpty();
+      String comment = file.group(name).map(UserEntry.Group::comment).orElse("");
+      if (isNew || !file.group(name).orElseThrow().members().equals(members)) {
         lines.add((isNew ? "adding group '" : "changing the members of group '") + name + "'");
-        out = out.with(new UserEntry.Group(name, members, comment));
+        put.add(new UserEntry.Group(name, members, comment));
       }
     }
     if (known.isEmpty()) {
       lines.add("the directory names no group: none is taken away");
-      return new RealmSync(out, lines, gone);
+      return new RealmSync(file, lines, gone);
     }
+    List<UserEntry> removed = new ArrayList<>();
+    Set<String> holders = new HashSet<>();
     for (UserEntry.Group group : file.all(UserEntry.Group.class)) {
       String name = group.name();
       if (!name.endsWith(end)
@@ -120,12 +126,12 @@ record RealmSync(UserFile file, List<String> lines, List<UserId> gone) {
       }
       if (wish.removed().contains(ENTRY)) {
         lines.add("removing group '" + name + "'");
-        out = out.without(group);
+        removed.add(group);
       }
       if (wish.removed().contains(ACL)) {
-        out = out.withoutHolder("@" + name);
+        holders.add("@" + name);
       }
     }
-    return new RealmSync(out, lines, gone);
+    return new RealmSync(file.changed(removed, put).withoutHolders(holders), lines, gone);
   }
 }

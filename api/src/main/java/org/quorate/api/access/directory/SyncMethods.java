@@ -11,12 +11,9 @@ import org.quorate.api.Permission;
 import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.factors.SecondFactors;
+import org.quorate.api.access.RemovedUsers;
 import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.model.Quoted;
-import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
 
 /** {@code /access/domains/{realm}/sync}: copies users and groups of a directory. */
@@ -88,20 +85,14 @@ public final class SyncMethods implements MethodSet {
       log.line("nothing was changed: this was a dry run");
       return;
     }
-    UserFile[] before = new UserFile[1];
+
     RealmSync[] done = new RealmSync[1];
     users.edit(
         file -> {
-          before[0] = file;
           done[0] = RealmSync.of(file, name, listing, wish);
           return done[0].file();
         });
     done[0].lines().forEach(log::line);
-    for (UserId gone : done[0].gone()) {
-      for (UserEntry.Token token : before[0].tokensOf(gone)) {
-        users.forgetToken(token.id());
-      }
-      SecondFactors.forget(users, gone);
-    }
+    RemovedUsers.revokeCredentials(users, done[0].gone());
   }
 }

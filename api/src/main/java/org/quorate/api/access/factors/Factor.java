@@ -35,6 +35,11 @@ public sealed interface Factor {
     static final String ID = "recovery";
 
     @Override
+    public String toString() {
+      return "Recovery[" + description() + "]";
+    }
+
+    @Override
     public String id() {
       return ID;
     }

@@ -6,10 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,29 +27,45 @@ final class FactorText {
   private FactorText() {}
 
   /**
-   * By user.
+   * By user; none when there is no file.
    *
    * @throws ApiException when it is damaged: nobody gets in without the factor that he has
    */
-  static Map<String, List<Factor>> read(String text) {
+  static Map<String, List<Factor>> read(Optional<String> file) {
     Map<String, List<Factor>> users = new TreeMap<>();
-    if (text.isBlank()) {
+    if (file.isEmpty()) {
       return users;
+    }
+    String text = file.get();
+    if (text.isBlank()) {
+      throw damaged("it is empty"); // It is never written so.
     }
     try {
       if (!(JSON.readValue(text, Object.class) instanceof Map<?, ?> object)) {
         throw damaged("it is no object");
       }
-      object.forEach(
-          (user, factors) -> {
-            List<Factor> all = new ArrayList<>();
-            ((Collection<?>) factors).forEach(one -> all.add(factor((Map<?, ?>) one)));
-            users.put(String.valueOf(user), all);
-          });
+      object.forEach((user, factors) -> users.put(String.valueOf(user), factors(factors)));
       return users;
-    } catch (JacksonException | ClassCastException | InvalidInput wrong) {
-      throw damaged(String.valueOf(wrong.getMessage()).lines().findFirst().orElse(""));
+    } catch (InvalidInput wrong) {
+      throw damaged(String.valueOf(wrong.getMessage()));
+    } catch (JacksonException | ClassCastException wrong) {
+      // The parser's message quotes the text, which holds secrets.
+      throw damaged("it is not JSON of the expected form");
     }
+  }
+
+  private static List<Factor> factors(@Nullable Object json) {
+    if (!(json instanceof Collection<?> list)) {
+      throw new InvalidInput("a user's factors are not a list");
+    }
+    List<Factor> all = new ArrayList<>();
+    for (Object one : list) {
+      if (!(one instanceof Map<?, ?> map)) {
+        throw new InvalidInput("a factor is not an object");
+      }
+      all.add(factor(map));
+    }
+    return all;
   }
 
   private static ApiException damaged(String why) {
@@ -90,7 +109,7 @@ final class FactorText {
         created,
         enabled,
         new Totp(
-            String.valueOf(one.get("secret")),
+            Secret.of(String.valueOf(one.get("secret"))),
             String.valueOf(one.get("algorithm")),
             ((Number) present(one, "digits")).intValue(),
             ((Number) present(one, "period")).intValue()));
@@ -124,7 +143,7 @@ final class FactorText {
         row.put("id", app.id());
         row.put("description", app.description());
         row.put("enable", app.enabled());
-        row.put("secret", app.totp().secret());
+        row.put("secret", app.totp().secret().reveal());
         row.put("algorithm", app.totp().algorithm());
         row.put("digits", app.totp().digits());
         row.put("period", app.totp().period());

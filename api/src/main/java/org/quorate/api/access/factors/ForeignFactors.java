@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.commons.codec.digest.DigestUtils;
@@ -28,32 +29,49 @@ final class ForeignFactors {
 
   private ForeignFactors() {}
 
-  /** By user; what cannot be read has none. */
-  static Map<String, List<Factor>> read(String text) {
+  /** By user; empty when the file is damaged, so that nobody's factors are known. */
+  static Optional<Map<String, List<Factor>>> read(String text) {
     Map<String, List<Factor>> users = new TreeMap<>();
     try {
-      if (!text.isBlank()) {
-        findUsers(JsonMapper.shared().readValue(text, Object.class), users);
+      if (text.isBlank()) {
+        return Optional.of(users);
       }
-    } catch (JacksonException another) {
-      // Whose factors are there is told by user.cfg, too.
+      if (!(JsonMapper.shared().readValue(text, Object.class) instanceof Map<?, ?> top)
+          || (top.containsKey("users") && !(top.get("users") instanceof Map))) {
+        return Optional.empty();
+      }
+      findUsers(top, users);
+      return Optional.of(users);
+
+    } catch (JacksonException damaged) {
+      return Optional.empty();
     }
-    return users;
   }
 
-  private static void findUsers(@Nullable Object json, Map<String, List<Factor>> users) {
-    if (json instanceof Map<?, ?> map) {
-      map.forEach(
-          (key, value) -> {
-            if (isUser(String.valueOf(key))) {
-              List<Factor> factors = new ArrayList<>();
-              findFactors(value, Map.of(), factors);
-              users.put(String.valueOf(key), factors);
-            } else {
-              findUsers(value, users);
-            }
-          });
+  private static void findUsers(Map<?, ?> map, Map<String, List<Factor>> users) {
+    map.forEach(
+        (key, value) -> {
+          if (isUser(String.valueOf(key))) {
+            users.put(String.valueOf(key), ofUser(value));
+          } else if (value instanceof Map<?, ?> inner) {
+            findUsers(inner, users);
+          }
+        });
+  }
+
+  /** An entry that is not understood counts as a factor that cannot be checked, not as none. */
+  private static List<Factor> ofUser(@Nullable Object json) {
+    List<Factor> factors = new ArrayList<>();
+    findFactors(json, Map.of(), factors);
+    boolean hasEntries =
+        json instanceof Map<?, ?> map
+            ? map.values().stream()
+                .anyMatch(v -> !isNothing(v) && !(v instanceof Number || v instanceof Boolean))
+            : !isNothing(json);
+    if (factors.isEmpty() && hasEntries) {
+      factors.add(new Factor.Elsewhere("unknown", "unknown"));
     }
+    return factors;
   }
 
   private static boolean isUser(String key) {

@@ -6,6 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -16,9 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.quorate.api.ApiException;
+import org.quorate.api.access.files.FileReserve;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
@@ -44,6 +47,9 @@ public final class SecondFactors {
 
   /** More users who make a key at one moment are someone who plays with it. */
   private static final int MAKING_MAX = 1000;
+
+  /** Ten security keys with long descriptions; a sixty-fourth of the file. */
+  private static final int MAX_KIB_PER_USER = 16;
 
   private static final int CODES = 10;
   private static final int CODE_BYTES = 8;
@@ -90,46 +96,82 @@ public final class SecondFactors {
     return all().getOrDefault(user.toString(), List.of());
   }
 
-  /** Whether anything says which factors the user has, if only that he has none any more. */
-  public boolean knows(UserId user) {
-    return decided(files).containsKey(user.toString());
-  }
-
   /** What Proxmox VE wrote of a user counts until his factors are changed here. */
   private static Map<String, List<Factor>> decided(UserFiles files) {
-    Map<String, List<Factor>> all = ForeignFactors.read(files.text(ForeignFactors.PATH));
-    all.putAll(FactorText.read(files.text(PATH)));
+    Map<String, List<Factor>> all = foreign(files).orElseGet(TreeMap::new);
+    all.putAll(own(files));
     return all;
   }
 
-  /** Takes all factors of a user who is deleted: the next one of his name is someone else. */
-  public static void forget(UserFiles files, UserId user) {
-    if (decided(files).containsKey(user.toString())) {
-      edit(files, user, factors -> List.of());
+  /** The factors that were set or changed here. */
+  static Map<String, List<Factor>> own(UserFiles files) {
+    return FactorText.read(files.optionalText(PATH));
+  }
+
+  /** The factors of Proxmox VE; empty when their file is damaged. */
+  static Optional<Map<String, List<Factor>>> foreign(UserFiles files) {
+    return ForeignFactors.read(files.text(ForeignFactors.PATH));
+  }
+
+  /** Takes all factors of users who are deleted: the next one of such a name is someone else. */
+  public static void forget(UserFiles files, Collection<UserId> users) {
+    Map<String, List<Factor>> known = decided(files);
+    boolean unknown = foreign(files).isEmpty();
+    List<UserId> affected =
+        users.stream().filter(user -> unknown || known.containsKey(user.toString())).toList();
+    if (!affected.isEmpty()) {
+      edit(files, affected, factors -> List.of());
     }
   }
 
-  /** Changes a user's factors. */
+  /**
+   * Changes a user's factors.
+   *
+   * @throws ApiException when they would grow beyond their share of the file
+   */
   public void edit(UserId user, UnaryOperator<List<Factor>> edit) {
-    edit(files, user, edit);
+    edit(files, List.of(user), edit);
   }
 
-  private static void edit(UserFiles files, UserId user, UnaryOperator<List<Factor>> edit) {
+  private static void edit(UserFiles files, List<UserId> users, UnaryOperator<List<Factor>> edit) {
     files.editText(
         PATH,
         text -> {
-          Map<String, List<Factor>> users = FactorText.read(text);
-          List<Factor> foreign =
-              ForeignFactors.read(files.text(ForeignFactors.PATH)).get(user.toString());
-          List<Factor> before =
-              users.getOrDefault(user.toString(), foreign == null ? List.of() : foreign);
-          List<Factor> after = edit.apply(new ArrayList<>(before));
-          users.put(user.toString(), after);
-          if (after.isEmpty() && foreign == null) {
-            users.remove(user.toString());
+          Map<String, List<Factor>> all =
+              FactorText.read(text.isEmpty() ? files.optionalText(PATH) : Optional.of(text));
+          Optional<Map<String, List<Factor>>> foreign = foreign(files);
+          boolean selfService = false;
+          for (UserId user : users) {
+            String name = user.toString();
+            List<Factor> before =
+                all.getOrDefault(name, foreign.map(known -> known.get(name)).orElse(List.of()));
+            List<Factor> after = edit.apply(new ArrayList<>(before));
+            requireRoom(user, before, after);
+            selfService |= !after.isEmpty() && !user.equals(UserId.ROOT);
+            all.put(name, after);
+            // An empty list stays where it has to override Proxmox VE's file.
+            if (after.isEmpty() && foreign.filter(known -> !known.containsKey(name)).isPresent()) {
+              all.remove(name);
+            }
           }
-          return FactorText.write(users);
+          String changed = FactorText.write(all);
+          if (selfService) {
+            FileReserve.require(PATH, text, changed);
+          }
+          return changed;
         });
+  }
+
+  private static void requireRoom(UserId user, List<Factor> before, List<Factor> after) {
+    if (bytes(after) > Math.max(MAX_KIB_PER_USER << 10, bytes(before))) {
+      throw ApiException.failed(
+          "the second factors of user '%s' would exceed the limit of %d KiB: delete one"
+              .formatted(user, MAX_KIB_PER_USER));
+    }
+  }
+
+  private static int bytes(List<Factor> factors) {
+    return FileReserve.bytes(FactorText.write(Map.of("", factors)));
   }
 
   /** The domain that datacenter.cfg has for keys; empty for that of each node's address. */

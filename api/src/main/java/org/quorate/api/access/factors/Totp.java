@@ -15,6 +15,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.commons.codec.binary.Base32;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
 
 /**
  * One-time codes that change with time (RFC 6238), as authenticator apps make them.
@@ -24,12 +25,12 @@ import org.quorate.model.InvalidInput;
  * @param digits of a code
  * @param period how long a code lasts, in seconds
  */
-public record Totp(String secret, String algorithm, int digits, int period) {
+public record Totp(Secret secret, String algorithm, int digits, int period) {
   /** Clocks of telephones differ: the codes before and after the current one count, too. */
   private static final int WINDOW = 1;
 
   public Totp {
-    if (!secret.matches("[A-Z2-7]{16,256}={0,6}")) {
+    if (!secret.reveal().matches("[A-Z2-7]{16,256}={0,6}")) {
       throw new InvalidInput("the secret is not 16 or more characters of base 32 (A-Z, 2-7)");
     }
     if (!algorithm.matches("SHA(1|256|512)") || digits < 6 || digits > 8) {
@@ -65,7 +66,7 @@ public record Totp(String secret, String algorithm, int digits, int period) {
           parts.length > 1 ? URLDecoder.decode(parts[1], StandardCharsets.UTF_8).strip() : "");
     }
     return new Totp(
-        query.getOrDefault("secret", "").toUpperCase(Locale.ROOT),
+        Secret.of(query.getOrDefault("secret", "").toUpperCase(Locale.ROOT)),
         query.getOrDefault("algorithm", "SHA1").toUpperCase(Locale.ROOT),
         number(query.getOrDefault("digits", "6")),
         number(query.getOrDefault("period", "30")));
@@ -96,7 +97,7 @@ public record Totp(String secret, String algorithm, int digits, int period) {
   public String code(long step) {
     try {
       Mac mac = Mac.getInstance("Hmac" + algorithm);
-      mac.init(new SecretKeySpec(new Base32().decode(secret), "RAW"));
+      mac.init(new SecretKeySpec(new Base32().decode(secret.reveal()), "RAW"));
       byte[] hash = mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(step).array());
       int offset = hash[hash.length - 1] & 0xf;
       int number = ByteBuffer.wrap(hash, offset, Integer.BYTES).getInt() & Integer.MAX_VALUE;

@@ -3,6 +3,7 @@ package org.quorate.api.access.files;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,12 @@ import org.quorate.model.UserId;
  * something in /etc/pve changed, and parsed when the text did.
  */
 public final class UserFiles implements Privileges {
-  private record Known(String text, UserFile file, Decision decision) {}
+  private record Known(String text, UserFile file, Decision decision) {
+    @Override
+    public String toString() {
+      return UserFile.PATH; // The text may hold the secrets of second factors.
+    }
+  }
 
   /** Equal for the same user as long as nobody's rights change. */
   private record Rights(Decision decision, UserId user) implements Held {
@@ -78,14 +84,18 @@ public final class UserFiles implements Privileges {
 
   /** Whether the user or token exists, is enabled and has not expired. */
   public boolean active(UserId who) {
-    // root@pam gets in whatever became of the file.
-    return who.equals(UserId.ROOT) || decision().active(who, clock.instant().getEpochSecond());
+    return decision().active(who, now());
+  }
+
+  /** In seconds since 1970. */
+  public long now() {
+    return clock.instant().getEpochSecond();
   }
 
   @Override
   public Optional<Held> of(UserId user) {
     Decision decision = decision();
-    return decision.active(user, clock.instant().getEpochSecond())
+    return decision.active(user, now())
         ? Optional.of(new Rights(decision, user))
         : Optional.empty();
   }
@@ -138,6 +148,11 @@ public final class UserFiles implements Privileges {
         });
   }
 
+  /** Removes the secrets that {@code which} selects by name and value, in one write. */
+  public void forget(SecretFile file, BiPredicate<String, String> which) {
+    editText(file.path(), text -> file.without(text, which));
+  }
+
   /** All of a file with secrets; the same text as long as nothing in /etc/pve changes. */
   public String text(SecretFile file) {
     return text(file.path());
@@ -145,8 +160,13 @@ public final class UserFiles implements Privileges {
 
   /** A file beside user.cfg; empty when there is none. */
   public String text(String path) {
+    return optionalText(path).orElse("");
+  }
+
+  /** As {@link #text(String)}, but tells a missing file from an empty one. */
+  public Optional<String> optionalText(String path) {
     try {
-      return texts.read(path).orElse("");
+      return texts.read(path);
     } catch (IOException unreadable) {
       throw unavailable(unreadable);
     }

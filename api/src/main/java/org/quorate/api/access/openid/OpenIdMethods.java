@@ -15,11 +15,12 @@ import org.quorate.api.access.LoginLog;
 import org.quorate.api.access.Sessions;
 import org.quorate.api.access.Welcome;
 import org.quorate.api.access.directory.RealmFile;
+import org.quorate.api.access.files.FileReserve;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import tools.jackson.databind.JsonNode;
 
@@ -27,6 +28,9 @@ import tools.jackson.databind.JsonNode;
 public final class OpenIdMethods implements MethodSet {
   private static final String PATH = "/access/openid";
   private static final Type ADDRESS = Type.matching("https?://[!-~&&[^#]]{1,1000}");
+
+  /** Users choose their names at the provider, and they are copied into the shared user.cfg. */
+  private static final int MAX_CLAIM_LENGTH = 256;
 
   private final Provider provider = new Provider();
   private final RealmFile realms;
@@ -111,7 +115,7 @@ public final class OpenIdMethods implements MethodSet {
     UserId user;
     try {
       user = new UserId(name, realm.name());
-      if (name.matches(".*[,;].*")) {
+      if (!user.fitsInList()) {
         throw new InvalidInput("a user's name has no comma");
       }
     } catch (InvalidInput malformed) {
@@ -120,24 +124,29 @@ public final class OpenIdMethods implements MethodSet {
           name + "@" + realm.name(),
           "the claim '" + realm.usernameClaim() + "' is no user's name");
     }
-    boolean isNew = users.file().user(user).isEmpty();
+    boolean isNew = users.file().user(user).isEmpty() && !users.file().isDamaged(user);
     if (isNew ? !realm.section().flag("autocreate", false) : !users.active(user)) {
       throw refused(call, user.toString(), "no such user, or disabled, or expired");
     }
-    users.edit(file -> known(file, user, realm, claims));
+    if (realms.requiresSecondFactor(realm.name())) {
+      throw refused(
+          call, user.toString(), "an OpenID login cannot meet the option 'tfa' of domains.cfg");
+    }
+    users.edit(
+        file -> {
+          UserFile changed = known(file, user, realm, claims);
+          FileReserve.require(UserFile.PATH, file.text(), changed.text());
+          return changed;
+        });
+
     log.success("successful auth for user '" + user + "'");
     return welcome.reply(user);
   }
 
   /** Who waits at the door learns no reason; the log does. */
   private ApiException refused(Call call, String user, String why) {
-    log.failure(
-        "authentication failure; rhost="
-            + call.client()
-            + " user="
-            + Quoted.of(user)
-            + " msg="
-            + Quoted.of(why));
+    log.refused(call.client(), user, why);
+
     return new ApiException(401, "authentication failure");
   }
 
@@ -154,14 +163,17 @@ public final class OpenIdMethods implements MethodSet {
                   text(claims, "family_name"),
                   text(claims, "email"),
                   "",
-                  ""));
+                  Secret.of("")));
     }
     String claim = realm.section().get("groups-claim").orElse("");
     return claim.isEmpty() ? out : grouped(out, user, realm, claims.path(claim));
   }
 
   private static String text(JsonNode claims, String name) {
-    return claims.path(name).asString("").replaceAll("\\p{Cntrl}+", " ").strip();
+    String text = claims.path(name).asString("").replaceAll("\\p{Cntrl}+", " ").strip();
+    return text.codePointCount(0, text.length()) <= MAX_CLAIM_LENGTH
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, MAX_CLAIM_LENGTH));
   }
 
   /** The provider's group {@code ops} is {@code ops-REALM} here. */
@@ -173,12 +185,15 @@ public final class OpenIdMethods implements MethodSet {
     claim.valueStream().forEach(one -> wanted.add(one.asString("") + "-" + realm.name()));
     UserFile out = file;
     if (realm.section().flag("groups-autocreate", false)) {
-      for (String name : wanted) {
-        if (UserFile.isName(name) && out.group(name).isEmpty()) {
-          out = out.with(new UserEntry.Group(name, Set.of(), ""));
-        }
-      }
+      out =
+          file.changed(
+              List.of(),
+              wanted.stream()
+                  .filter(name -> UserFile.isName(name) && file.group(name).isEmpty())
+                  .map(name -> new UserEntry.Group(name, Set.of(), ""))
+                  .toList());
     }
+
     return out.withMember(user, wanted, realm.section().flag("groups-overwrite", false));
   }
 }

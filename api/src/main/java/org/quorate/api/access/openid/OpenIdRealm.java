@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.api.ApiException;
 import org.quorate.model.Quoted;
+import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
 
 /**
@@ -21,7 +22,7 @@ record OpenIdRealm(
     String name,
     String issuer,
     String clientId,
-    Optional<String> clientKey,
+    Optional<Secret> clientKey,
     String usernameClaim,
     List<String> scopes,
     List<String> audiences,
@@ -33,7 +34,7 @@ record OpenIdRealm(
         realm.id(),
         needed(realm, "issuer-url"),
         needed(realm, "client-id"),
-        realm.get("client-key"),
+        realm.get("client-key").map(Secret::of),
         claim(realm.get("username-claim").orElse("subject")),
         words(realm.get("scopes").orElse("email profile")),
         words(realm.get("audiences").orElse("")),
@@ -58,6 +59,12 @@ record OpenIdRealm(
     }
     throw ApiException.failed(
         "realm '" + name + "': the provider's address '" + Quoted.of(text) + "' cannot be used");
+  }
+
+  /** Without the section, which has the client key. */
+  @Override
+  public String toString() {
+    return "OpenID realm " + name;
   }
 
   private static String needed(Section realm, String key) {

@@ -97,13 +97,13 @@ final class Provider {
     form.put("code_verifier", verifier);
     HttpRequest.Builder request = request(endpoint(realm, "token_endpoint"));
     if (realm.clientKey().isPresent() && takesBasic(realm)) {
-      String both = encoded(realm.clientId()) + ":" + encoded(realm.clientKey().get());
+      String both = encoded(realm.clientId()) + ":" + encoded(realm.clientKey().get().reveal());
       request.header(
           "Authorization",
           "Basic " + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8)));
     } else {
       form.put("client_id", realm.clientId());
-      realm.clientKey().ifPresent(key -> form.put("client_secret", key));
+      realm.clientKey().ifPresent(key -> form.put("client_secret", key.reveal()));
     }
     request
         .header("Content-Type", "application/x-www-form-urlencoded")

@@ -34,12 +34,20 @@ public final class Decision {
   /** Path to holder to role to whether it propagates. */
   private final Map<String, Map<String, Map<String, Boolean>>> given = new HashMap<>();
 
-  private final Map<String, List<String>> groups = new HashMap<>();
-
   /** What was decided; lists ask for every guest they show. */
   private final Map<Question, SortedMap<String, Boolean>> decided = new ConcurrentHashMap<>();
 
-  private record Question(UserId who, String path) {}
+  /** Each distinct answer once, so that an entry of {@link #decided} takes only a few words. */
+  private final Map<SortedMap<String, Boolean>, SortedMap<String, Boolean>> answers =
+      new ConcurrentHashMap<>();
+
+  /**
+   * All questions with the same answer.
+   *
+   * @param below about the paths below {@code path} that have no entries of their own and none
+   *     between, not about {@code path} itself
+   */
+  private record Question(UserId who, String path, boolean below) {}
 
   /** Paths of guests and storages to those of their pools. */
   private final Map<String, List<String>> pools = new HashMap<>();
@@ -54,11 +62,7 @@ public final class Decision {
         acl.roles().forEach(role -> roles.put(role, acl.propagate()));
       }
     }
-    for (UserEntry.Group group : file.all(UserEntry.Group.class)) {
-      for (String member : group.members()) {
-        groups.computeIfAbsent(member, user -> new ArrayList<>()).add("@" + group.name());
-      }
-    }
+
     for (UserEntry.Pool pool : file.all(UserEntry.Pool.class)) {
       String path = "/pool/" + pool.name();
       pool.guests().forEach(id -> add(pools, "/vms/" + id, path));
@@ -72,17 +76,22 @@ public final class Decision {
 
   /**
    * Whether a user or token may do anything at all: it exists, is enabled and has not expired. A
-   * token needs an owner of whom the same is true; root@pam always may.
+   * token needs an owner of whom the same is true. root@pam needs no line, but one that it has
+   * counts. A line that cannot be read disables its user or token.
    *
    * @param now seconds since 1970
    */
   public boolean active(UserId who, long now) {
+    if (file.isDamaged(who)) {
+      return false;
+    }
     if (who.isToken()) {
       return active(who.owner(), now)
           && file.token(who).filter(token -> valid(token.expire(), now)).isPresent();
     }
-    return who.equals(UserId.ROOT)
-        || file.user(who).filter(user -> user.enabled() && valid(user.expire(), now)).isPresent();
+    return file.user(who)
+        .map(user -> user.enabled() && valid(user.expire(), now))
+        .orElseGet(() -> who.equals(UserId.ROOT));
   }
 
   private static boolean valid(long expire, long now) {
@@ -94,22 +103,28 @@ public final class Decision {
    * what is below, too.
    */
   public SortedMap<String, Boolean> on(UserId who, String path) {
-    Question question = new Question(who, alike(path));
+    Question question = question(who, path);
     SortedMap<String, Boolean> known = decided.get(question);
     if (known == null) {
       known = Collections.unmodifiableSortedMap(decide(who, path));
       if (decided.size() < DECIDED_MAX) {
-        decided.put(question, known);
+        decided.put(question, answers.computeIfAbsent(known, first -> first));
       }
     }
     return known;
   }
 
-  /** The same for all paths side by side on which nothing of their own was given. */
-  private String alike(String path) {
-    return path.equals("/") || given.containsKey(path) || pools.containsKey(path)
-        ? path
-        : path.substring(0, path.lastIndexOf('/') + 1);
+  private Question question(UserId who, String path) {
+    if (given.containsKey(path) || pools.containsKey(path)) {
+      return new Question(who, path, false);
+    }
+    for (int slash = path.lastIndexOf('/'); slash > 0; slash = path.lastIndexOf('/', slash - 1)) {
+      String parent = path.substring(0, slash);
+      if (given.containsKey(parent)) {
+        return new Question(who, parent, true);
+      }
+    }
+    return new Question(who, "/", true);
   }
 
   private SortedMap<String, Boolean> decide(UserId who, String path) {
@@ -119,7 +134,7 @@ public final class Decision {
       return held;
     }
     if (!who.isToken()) {
-      return privileges(roles(who.toString(), path));
+      return privileges(roles(who, path));
     }
     SortedMap<String, Boolean> owners = on(who.owner(), path);
     UserEntry.Token token = file.token(who).orElse(null);
@@ -129,7 +144,7 @@ public final class Decision {
     if (!token.separated()) {
       return owners;
     }
-    privileges(roles(who.toString(), path))
+    privileges(roles(who, path))
         .forEach(
             (privilege, propagates) -> {
               Boolean owner = owners.get(privilege);
@@ -148,7 +163,7 @@ public final class Decision {
     return paths;
   }
 
-  private Map<String, Boolean> roles(String holder, String path) {
+  private Map<String, Boolean> roles(UserId holder, String path) {
     Map<String, Boolean> roles = new HashMap<>(inherited(holder, path));
     for (String pool : pools.getOrDefault(path, List.of())) {
       inherited(holder, pool).keySet().forEach(role -> roles.putIfAbsent(role, false));
@@ -156,15 +171,15 @@ public final class Decision {
     return roles;
   }
 
-  private Map<String, Boolean> inherited(String holder, String path) {
+  private Map<String, Boolean> inherited(UserId holder, String path) {
     Map<String, Boolean> roles = Map.of();
     for (String level : AccessPath.levels(path)) {
       Map<String, Map<String, Boolean>> here = given.getOrDefault(level, Map.of());
       boolean end = level.equals(path);
-      Map<String, Boolean> found = counting(here.getOrDefault(holder, Map.of()), end);
+      Map<String, Boolean> found = counting(here.getOrDefault(holder.toString(), Map.of()), end);
       if (found.isEmpty()) {
-        for (String group : groups.getOrDefault(holder, List.of())) {
-          counting(here.getOrDefault(group, Map.of()), end)
+        for (String group : file.groupsOf(holder)) {
+          counting(here.getOrDefault("@" + group, Map.of()), end)
               .forEach((role, propagates) -> found.merge(role, propagates, Boolean::logicalOr));
         }
       }

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /** Reads one line of {@code user.cfg}; tells of what it leaves out. */
@@ -44,13 +45,20 @@ final class EntryReader {
     };
   }
 
+  /** The {@link UserEntry#key} of a line about a user or token, even if it cannot be read. */
+  static @Nullable String accountKey(String line) {
+    EntryReader in = new EntryReader(line, notice -> {});
+    String kind = in.field(0);
+    return kind.equals("user") || kind.equals("token") ? kind + ":" + in.field(1) : null;
+  }
+
   private UserEntry user() {
     UserId id = UserId.parse(field(1));
     if (id.isToken()) {
       throw new InvalidInput("a user has no '!' in its realm");
     }
     return new UserEntry.User(
-        id, flag(2, "enable"), time(3), text(4), text(5), text(6), text(7), text(8));
+        id, flag(2, "enable"), time(3), text(4), text(5), text(6), text(7), Secret.of(text(8)));
   }
 
   private UserEntry token() {

@@ -1,9 +1,13 @@
 package org.quorate.api.access.users;
 
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /** What one line of {@code user.cfg} says. Times are seconds since 1970; 0 is never. */
@@ -20,7 +24,8 @@ public sealed interface UserEntry {
   /**
    * A user.
    *
-   * @param keys of an older kind of second factor; kept, not used
+   * @param keys the secrets of an older kind of second factor, or a marker that the user has
+   *     factors in {@code priv/tfa.cfg}
    */
   record User(
       UserId id,
@@ -30,8 +35,18 @@ public sealed interface UserEntry {
       String lastName,
       String email,
       String comment,
-      String keys)
+      Secret keys)
       implements UserEntry {
+    /** A user without names, comment and keys, who does not expire. */
+    public static User of(UserId id, boolean enabled) {
+      return new User(id, enabled, 0, "", "", "", "", Secret.of(""));
+    }
+
+    /** The value of {@link #keys} when it is only a marker, such as {@code x}, and no secret. */
+    public Optional<String> keysMarker() {
+      return Optional.of(keys.reveal()).filter(text -> text.matches("x(![a-z0-9]{1,10})?"));
+    }
+
     @Override
     public String key() {
       return "user:" + id;
@@ -48,7 +63,7 @@ public sealed interface UserEntry {
           FieldText.encode(lastName),
           FieldText.encode(email),
           FieldText.encode(comment),
-          FieldText.encode(keys));
+          FieldText.encode(keys.reveal()));
     }
 
     @Override
@@ -173,6 +188,12 @@ public sealed interface UserEntry {
   }
 
   private static String list(Collection<String> items) {
+    for (String item : items) {
+      if (item.indexOf(',') >= 0 || item.indexOf(';') >= 0) {
+        throw new InvalidInput(
+            "'" + Quoted.of(item) + "' cannot be listed in user.cfg: it has a comma or semicolon");
+      }
+    }
     return new TreeSet<>(items).stream().collect(Collectors.joining(","));
   }
 }

@@ -2,6 +2,8 @@ package org.quorate.api.access.users;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -9,8 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -25,18 +29,43 @@ public final class UserFile {
   /** Below {@code /etc/pve}. */
   public static final String PATH = "user.cfg";
 
-  private record Line(String text, @Nullable UserEntry entry) {}
+  /**
+   * @param key of the entry; without one, of the user or token that a damaged line is about
+   */
+  private record Line(String text, @Nullable UserEntry entry, @Nullable String key) {
+    static Line of(UserEntry entry) {
+      return new Line(entry.line(), entry, entry.key());
+    }
+  }
 
   private final List<Line> lines;
   private final List<LineNotice> notices;
   private final Map<String, UserEntry> entries = new LinkedHashMap<>();
 
+  /** The keys of users and tokens whose last line cannot be read. */
+  private final Set<String> damaged = new HashSet<>();
+
+  private final Map<String, List<String>> groupsByMember = new HashMap<>();
+  private final Map<UserId, List<UserEntry.Token>> tokensByOwner = new HashMap<>();
+
   private UserFile(List<Line> lines, List<LineNotice> notices) {
     this.lines = List.copyOf(lines);
     this.notices = List.copyOf(notices);
     for (Line line : lines) {
-      if (line.entry() != null) {
-        entries.put(line.entry().key(), line.entry());
+      if (line.key() != null && line.entry() != null) {
+        entries.put(line.key(), line.entry());
+        damaged.remove(line.key());
+      } else if (line.key() != null) {
+        damaged.add(line.key());
+      }
+    }
+    for (UserEntry entry : entries.values()) {
+      if (entry instanceof UserEntry.Token token) {
+        tokensByOwner.computeIfAbsent(token.id().owner(), owner -> new ArrayList<>()).add(token);
+      } else if (entry instanceof UserEntry.Group group) {
+        for (String member : group.members()) {
+          groupsByMember.computeIfAbsent(member, user -> new ArrayList<>()).add(group.name());
+        }
       }
     }
   }
@@ -63,7 +92,7 @@ public final class UserFile {
           notices.add(new LineNotice(number, String.valueOf(refused.getMessage())));
         }
       }
-      lines.add(new Line(line, entry));
+      lines.add(new Line(line, entry, entry != null ? entry.key() : EntryReader.accountKey(line)));
     }
     return new UserFile(lines, notices);
   }
@@ -107,33 +136,57 @@ public final class UserFile {
     return Optional.ofNullable(entries.get(key)).map(kind::cast);
   }
 
+  /** Whether the line that counts for a user or token cannot be read. */
+  public boolean isDamaged(UserId id) {
+    return !damaged.isEmpty() && damaged.contains((id.isToken() ? "token:" : "user:") + id);
+  }
+
   /** The groups that a user is in. */
   public List<String> groupsOf(UserId user) {
-    return all(UserEntry.Group.class).stream()
-        .filter(group -> group.members().contains(user.toString()))
-        .map(UserEntry.Group::name)
-        .toList();
+    return Collections.unmodifiableList(groupsByMember.getOrDefault(user.toString(), List.of()));
+  }
+
+  /** The API tokens of a user. */
+  public List<UserEntry.Token> tokensOf(UserId user) {
+    return Collections.unmodifiableList(tokensByOwner.getOrDefault(user, List.of()));
   }
 
   /** With the entry in place of the one of the same key, or behind the last of its kind. */
   public UserFile with(UserEntry entry) {
-    Line line = new Line(entry.line(), entry);
+    return changed(List.of(), List.of(entry));
+  }
+
+  /** Without the entry. */
+  public UserFile without(UserEntry entry) {
+    return changed(List.of(entry), List.of());
+  }
+
+  /**
+   * Removes some entries and then puts in others, as {@link #with} does. Every change copies the
+   * whole file, so many entries belong in one call, not in a loop.
+   */
+  public UserFile changed(
+      Collection<? extends UserEntry> removed, Collection<? extends UserEntry> put) {
+    Set<String> replaced = new HashSet<>();
+    removed.forEach(entry -> replaced.add(entry.key()));
+    Map<String, UserEntry> unplaced = new LinkedHashMap<>();
+    put.forEach(entry -> unplaced.put(entry.key(), entry));
+    replaced.addAll(unplaced.keySet());
     List<Line> out = new ArrayList<>();
-    boolean placed = false;
     for (Line old : lines) {
-      if (old.entry() == null || !old.entry().key().equals(entry.key())) {
+      if (!replaced.contains(old.key())) {
         out.add(old);
-      } else if (!placed) {
-        out.add(line);
-        placed = true;
+      } else if (unplaced.remove(old.key()) instanceof UserEntry entry) {
+        out.add(Line.of(entry));
       }
     }
-    if (!placed) {
-      if (!out.getLast().text().isEmpty()) {
-        out.add(new Line("", null)); // the file ended without a line end
-      }
-      out.add(place(out, entry.rank()), line);
+    if (out.isEmpty() || (!unplaced.isEmpty() && !out.getLast().text().isEmpty())) {
+      out.add(new Line("", null, null)); // the file ended without a line end
     }
+    unplaced.values().stream()
+        .collect(Collectors.groupingBy(UserEntry::rank, TreeMap::new, Collectors.toList()))
+        .forEach(
+            (rank, same) -> out.addAll(place(out, rank), same.stream().map(Line::of).toList()));
     return new UserFile(out, notices);
   }
 
@@ -147,47 +200,52 @@ public final class UserFile {
     return lines.stream().allMatch(line -> line.entry() == null) ? lines.size() - 1 : 0;
   }
 
-  /** Without the entry. */
-  public UserFile without(UserEntry entry) {
-    return new UserFile(
-        lines.stream()
-            .filter(line -> line.entry() == null || !line.entry().key().equals(entry.key()))
-            .toList(),
-        notices);
-  }
-
-  /** Without a user, his tokens, and his places in groups; what was given to them stays. */
-  public UserFile withoutUser(UserEntry.User user) {
-    UserFile out = without(user);
-    for (UserEntry.Token token : tokensOf(user.id())) {
-      out = out.without(token);
+  /** Without these users, their tokens and their memberships; their ACL entries stay. */
+  public UserFile withoutUsers(Collection<UserId> users) {
+    List<UserEntry> removed = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (UserId id : users) {
+      user(id).ifPresent(removed::add);
+      removed.addAll(tokensOf(id));
+      names.add(id.toString());
     }
-    String name = user.id().toString();
+    List<UserEntry> groups = new ArrayList<>();
     for (UserEntry.Group group : all(UserEntry.Group.class)) {
-      if (group.members().contains(name)) {
-        Set<String> others = without(group.members(), Set.of(name));
-        out = out.with(new UserEntry.Group(group.name(), others, group.comment()));
+      Set<String> others = without(group.members(), names);
+      if (others.size() < group.members().size()) {
+        groups.add(new UserEntry.Group(group.name(), others, group.comment()));
       }
     }
-    return out;
+    return changed(removed, groups);
   }
 
-  /** The API tokens of a user. */
-  public List<UserEntry.Token> tokensOf(UserId user) {
-    return all(UserEntry.Token.class).stream()
-        .filter(token -> token.id().owner().equals(user))
-        .toList();
+  /** These users and their tokens, as ACL entries name them. */
+  public Set<String> holdersOf(Collection<UserId> users) {
+    Set<String> holders = new HashSet<>();
+    for (UserId user : users) {
+      holders.add(user.toString());
+      tokensOf(user).forEach(token -> holders.add(token.id().toString()));
+    }
+    return holders;
   }
 
   /** Without a user, token or group wherever something was given to it. */
   public UserFile withoutHolder(String holder) {
-    UserFile out = this;
-    for (UserEntry.Acl acl : all(UserEntry.Acl.class)) {
-      if (acl.holders().contains(holder)) {
-        out = out.replaced(acl, without(acl.holders(), Set.of(holder)), acl.roles());
-      }
-    }
-    return out;
+    return withoutHolders(Set.of(holder));
+  }
+
+  /** As {@link #withoutHolder}, for many. */
+  public UserFile withoutHolders(Set<String> holders) {
+    return withAclsReplaced(
+        acl -> !common(acl.holders(), holders).isEmpty(),
+        acl -> List.of(narrowed(acl, without(acl.holders(), holders), acl.roles())));
+  }
+
+  /** Without a role wherever it was given. */
+  public UserFile withoutGrantsOf(String role) {
+    return withAclsReplaced(
+        acl -> acl.roles().contains(role),
+        acl -> List.of(narrowed(acl, acl.holders(), without(acl.roles(), Set.of(role)))));
   }
 
   /** Gives roles on a path; what the holders had of these roles there before is replaced. */
@@ -197,10 +255,11 @@ public final class UserFile {
       if (acl.path().equals(given.path())
           && acl.propagate() == given.propagate()
           && acl.roles().equals(given.roles())) {
-        Set<String> holders =
-            Stream.concat(acl.holders().stream(), given.holders().stream())
-                .collect(Collectors.toSet());
-        return out.replaced(acl, holders, acl.roles());
+        Set<String> holders = new HashSet<>(acl.holders());
+        holders.addAll(given.holders());
+        return out.changed(
+            List.of(acl),
+            List.of(new UserEntry.Acl(acl.propagate(), acl.path(), holders, acl.roles())));
       }
     }
     return out.with(given);
@@ -208,28 +267,34 @@ public final class UserFile {
 
   /** Takes roles on a path away from holders, whether they propagate or not. */
   public UserFile revoke(UserEntry.Acl taken) {
-    UserFile out = this;
-    for (UserEntry.Acl acl : all(UserEntry.Acl.class)) {
-      Set<String> touched = common(acl.holders(), taken.holders());
-      if (!acl.path().equals(taken.path())
-          || touched.isEmpty()
-          || common(acl.roles(), taken.roles()).isEmpty()) {
-        continue;
-      }
-      out = out.replaced(acl, without(acl.holders(), touched), acl.roles());
-      Set<String> left = without(acl.roles(), taken.roles());
-      if (!left.isEmpty()) {
-        out = out.with(new UserEntry.Acl(acl.propagate(), acl.path(), touched, left));
-      }
-    }
-    return out;
+    return withAclsReplaced(
+        acl ->
+            acl.path().equals(taken.path())
+                && !common(acl.holders(), taken.holders()).isEmpty()
+                && !common(acl.roles(), taken.roles()).isEmpty(),
+        acl ->
+            List.of(
+                narrowed(acl, without(acl.holders(), taken.holders()), acl.roles()),
+                narrowed(
+                    acl,
+                    common(acl.holders(), taken.holders()),
+                    without(acl.roles(), taken.roles()))));
   }
 
-  private UserFile replaced(UserEntry.Acl acl, Set<String> holders, Set<String> roles) {
-    UserFile out = without(acl);
-    return holders.isEmpty()
-        ? out
-        : out.with(new UserEntry.Acl(acl.propagate(), acl.path(), holders, roles));
+  /** Replaces ACL entries by others, of which those without holders or roles are left out. */
+  private UserFile withAclsReplaced(
+      Predicate<UserEntry.Acl> which, Function<UserEntry.Acl, List<UserEntry.Acl>> by) {
+    List<UserEntry.Acl> old = all(UserEntry.Acl.class).stream().filter(which).toList();
+    return changed(
+        old,
+        old.stream()
+            .flatMap(acl -> by.apply(acl).stream())
+            .filter(acl -> !acl.holders().isEmpty() && !acl.roles().isEmpty())
+            .toList());
+  }
+
+  private static UserEntry.Acl narrowed(UserEntry.Acl acl, Set<String> holders, Set<String> roles) {
+    return new UserEntry.Acl(acl.propagate(), acl.path(), holders, roles);
   }
 
   private static Set<String> common(Set<String> some, Set<String> others) {
@@ -246,18 +311,19 @@ public final class UserFile {
    * @param only takes him out of all others
    */
   public UserFile withMember(UserId user, Collection<String> groups, boolean only) {
-    UserFile out = this;
+    Set<String> wanted = new HashSet<>(groups);
+    List<UserEntry> changed = new ArrayList<>();
     for (UserEntry.Group group : all(UserEntry.Group.class)) {
       Set<String> members = new LinkedHashSet<>(group.members());
-      if (groups.contains(group.name())) {
+      if (wanted.contains(group.name())) {
         members.add(user.toString());
       } else if (only) {
         members.remove(user.toString());
       }
-      if (!members.equals(group.members())) {
-        out = out.with(new UserEntry.Group(group.name(), members, group.comment()));
+      if (members.size() != group.members().size()) {
+        changed.add(new UserEntry.Group(group.name(), members, group.comment()));
       }
     }
-    return out;
+    return changed(List.of(), changed);
   }
 }

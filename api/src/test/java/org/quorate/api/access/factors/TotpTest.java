@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
 
 /** One-time codes as RFC 6238 has them. */
 class TotpTest {
@@ -26,7 +27,7 @@ class TotpTest {
     String digits = "1234567890".repeat(7);
     int length = algorithm.equals("SHA1") ? 20 : algorithm.equals("SHA256") ? 32 : 64;
     String secret = new Base32().encodeAsString(digits.substring(0, length).getBytes());
-    Totp totp = new Totp(secret, algorithm, 8, 30);
+    Totp totp = new Totp(Secret.of(secret), algorithm, 8, 30);
     assertThat(totp.code(time / 30)).isEqualTo(code);
     assertThat(totp.step(code, time, -9)).hasValue(time / 30);
     assertThat(totp.step(code, time + 30, -9)).hasValue(time / 30);
@@ -37,7 +38,7 @@ class TotpTest {
   @Test
   void anAppsAddressIsRead() {
     assertThat(Totp.parse("otpauth://totp/Quorate%3Aanna@pve?secret=gezdgnbvgy3tqojq&issuer=a%20b"))
-        .isEqualTo(new Totp("GEZDGNBVGY3TQOJQ", "SHA1", 6, 30));
+        .isEqualTo(new Totp(Secret.of("GEZDGNBVGY3TQOJQ"), "SHA1", 6, 30));
   }
 
   @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Generator;
@@ -43,7 +44,8 @@ class UserFileTest {
   void newLinesStandWithTheirKind() {
     UserFile file = UserFile.parse(FILE);
     UserFile more =
-        file.with(new UserEntry.User(UserId.parse("ben@pve"), true, 0, "", "", "", "", ""));
+        file.with(
+            new UserEntry.User(UserId.parse("ben@pve"), true, 0, "", "", "", "", Secret.of("")));
     assertEquals(FILE.replace("!ci:0:1::\n", "!ci:0:1::\nuser:ben@pve:1:0::::::\n"), more.text());
     assertEquals(
         "role:Power:VM.PowerMgmt:\n",

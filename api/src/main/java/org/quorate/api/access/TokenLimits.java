@@ -1,0 +1,51 @@
+package org.quorate.api.access;
+
+import java.util.List;
+import org.quorate.api.ApiException;
+import org.quorate.api.access.files.FileReserve;
+import org.quorate.api.access.users.UserEntry;
+import org.quorate.api.access.users.UserFile;
+import org.quorate.model.UserId;
+
+/** How much of user.cfg one user's API tokens may take. Any user may create tokens. */
+final class TokenLimits {
+  /** One token for each program is usual, and far fewer. */
+  private static final int MAX_TOKENS = 100;
+
+  /** A hundred tokens with comments of 200 characters; a thirty-second of the file. */
+  private static final int MAX_KIB = 32;
+
+  private TokenLimits() {}
+
+  /**
+   * The file with a new or changed token. A user who is over a limit already may still shrink.
+   *
+   * @param caller root@pam is not limited
+   * @throws ApiException naming the limit
+   */
+  static UserFile with(UserFile before, UserEntry.Token token, UserId caller) {
+    UserFile after = before.with(token);
+    if (caller.equals(UserId.ROOT)) {
+      return after;
+    }
+    UserId owner = token.id().owner();
+    List<UserEntry.Token> old = before.tokensOf(owner);
+    List<UserEntry.Token> now = after.tokensOf(owner);
+    if (now.size() > Math.max(MAX_TOKENS, old.size())) {
+      throw ApiException.failed(
+          "user '%s' has reached the limit of %d API tokens: delete one"
+              .formatted(owner, MAX_TOKENS));
+    }
+    if (bytes(now) > Math.max(MAX_KIB << 10, bytes(old))) {
+      throw ApiException.failed(
+          "the API tokens of user '%s' would exceed the limit of %d KiB: shorten their comments"
+              .formatted(owner, MAX_KIB));
+    }
+    FileReserve.require(UserFile.PATH, before.text(), after.text());
+    return after;
+  }
+
+  private static int bytes(List<UserEntry.Token> tokens) {
+    return tokens.stream().mapToInt(token -> FileReserve.bytes(token.line())).sum();
+  }
+}

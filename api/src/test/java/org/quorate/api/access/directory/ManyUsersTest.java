@@ -1,0 +1,94 @@
+package org.quorate.api.access.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.api.MethodTable;
+import org.quorate.api.Tasks;
+import org.quorate.api.Verb;
+import org.quorate.api.access.AclMethods;
+import org.quorate.api.access.GroupMethods;
+import org.quorate.api.access.PveRealm;
+import org.quorate.api.access.RoleMethods;
+import org.quorate.api.access.UserMethods;
+import org.quorate.api.access.files.UserFiles;
+import org.quorate.ha.files.Tree;
+import org.quorate.model.config.Section;
+
+/**
+ * Work on users grows linearly with their number. Allocated bytes measure the work: unlike time,
+ * they do not depend on the machine's load.
+ */
+class ManyUsersTest {
+  private static final int FEW = 400;
+  private static final int FACTOR = 4;
+  private static final Tasks NO_TASKS =
+      (type, id, user, body) -> {
+        throw new AssertionError(type);
+      };
+
+  @TempDir private Path etcPve;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"users", "groups", "acl", "permissions", "delete role", "sync"})
+  void fourTimesTheUsersAreAboutFourTimesTheWork(String operation) throws IOException {
+    allocatedBytes(operation, 10); // Loads the classes.
+    long few = allocatedBytes(operation, FEW);
+    assertThat(allocatedBytes(operation, FEW * FACTOR)).isLessThan(few * FACTOR * 3 / 2);
+  }
+
+  private long allocatedBytes(String operation, int count) throws IOException {
+    StringBuilder text = new StringBuilder("role:R:VM.Audit:\n");
+    Map<String, Map<String, String>> newUsers = new TreeMap<>();
+    Map<String, Set<String>> newGroups = new TreeMap<>();
+    for (int i = 0; i < count; i++) {
+      text.append(
+          "user:u#@co:1:0:\ntoken:u#@co!t:0:1:\nacl:1:/vms/1#:u#@co:R:\ngroup:g#-co:u#@co::\n"
+              .replace("#", Integer.toString(i)));
+      newUsers.put("n" + i, Map.of());
+      newGroups.put("h" + i, Set.of("n" + i));
+    }
+    Files.writeString(etcPve.resolve("user.cfg"), text);
+    try (Tree tree = new Tree(etcPve, Tree.LIMIT)) {
+      UserFiles users = new UserFiles(tree, (file, edit) -> edit.call(), InstantSource.system());
+      MethodTable table =
+          new MethodTable(
+              List.of(
+                  new UserMethods(users, new PveRealm(users)),
+                  new GroupMethods(users),
+                  new RoleMethods(users),
+                  new AclMethods(users)),
+              users);
+      var file = users.file();
+      ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+      long before = threads.getCurrentThreadAllocatedBytes();
+      var unused =
+          switch (operation) {
+            case "users" -> table.answer(Verb.GET, "/access/users", Map.of("full", "1"), NO_TASKS);
+            case "delete role" -> table.answer(Verb.DELETE, "/access/roles/R", Map.of(), NO_TASKS);
+            case "sync" ->
+                RealmSync.of(
+                    file,
+                    "co",
+                    new DirectoryListing(newUsers, newGroups, List.of()),
+                    SyncOptions.of(
+                        Section.of("ldap", "co"),
+                        Map.of("scope", "both", "remove-vanished", "acl;entry")));
+            default -> table.answer(Verb.GET, "/access/" + operation, Map.of(), NO_TASKS);
+          };
+      return threads.getCurrentThreadAllocatedBytes() - before;
+    }
+  }
+}
