@@ -14,11 +14,14 @@ import java.util.regex.Pattern;
  */
 final class UploadForm {
   private static final Pattern BOUNDARY =
-      Pattern.compile("(?i)multipart/form-data;.*?boundary=\"?([^\";]{1,70})\"?.*");
-  private static final Pattern NAME = Pattern.compile("(?i).*;\\s*name=\"([^\"]{1,100})\".*");
-  private static final Pattern FILE = Pattern.compile("(?i).*;\\s*filename=\"([^\"]*)\".*");
+      Pattern.compile("(?is)multipart/form-data;.*?boundary=\"?([^\";]{1,70})\"?.*");
+  private static final Pattern NAME = Pattern.compile("(?is).*;\\s*name=\"([^\"]{1,100})\".*");
+  private static final Pattern FILE = Pattern.compile("(?is).*;\\s*filename=\"([^\"]*)\".*");
   private static final int MAX_LINE = 8 << 10;
   private static final int MAX_FIELD = 64 << 10;
+
+  /** Of all that comes before the file: as much as any other request's body may have. */
+  private static final int MAX_HEAD_BYTES = 512 << 10;
 
   private final Map<String, String> fields;
   private final InputStream file;
@@ -43,11 +46,12 @@ final class UploadForm {
     try {
       // The first boundary has no line before it, unless there is a text that means nothing.
       InputStream in = new UploadPart.Preceded(upload.stream());
-      new UploadPart(in, end).skipAll();
-      while (line(in).isEmpty()) {
+      int headBytes = limited(new UploadPart(in, end).readNBytes(MAX_HEAD_BYTES + 1).length);
+      for (int parts = 0; line(in).isEmpty(); parts++) {
         String name = "";
         String fileName = null;
         for (String header = line(in); !header.isEmpty(); header = line(in)) {
+          headBytes = limited(headBytes + header.length());
           if (header.toLowerCase(java.util.Locale.ROOT).startsWith("content-disposition:")) {
             Matcher named = NAME.matcher(header);
             Matcher sent = FILE.matcher(header);
@@ -61,15 +65,23 @@ final class UploadForm {
           return new UploadForm(fields, part);
         }
         byte[] value = part.readNBytes(MAX_FIELD + 1);
-        if (value.length > MAX_FIELD || fields.size() > JsonParameters.MAX_PARAMETERS) {
+        if (value.length > MAX_FIELD || parts >= JsonParameters.MAX_PARAMETERS) {
           throw refused("a field is too long, or there are too many");
         }
+        headBytes = limited(headBytes + value.length);
         fields.put(name, new String(value, StandardCharsets.UTF_8));
       }
     } catch (IOException broken) {
       throw refused(String.valueOf(broken.getMessage()));
     }
     throw refused("it holds no file");
+  }
+
+  private static int limited(int headBytes) {
+    if (headBytes > MAX_HEAD_BYTES) {
+      throw refused("its fields exceed the limit of " + (MAX_HEAD_BYTES >> 10) + " KiB");
+    }
+    return headBytes;
   }
 
   private static ApiException refused(String why) {

@@ -4,7 +4,6 @@ import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.Arrays;
 
 /** One part of a form: it ends before the boundary, and what follows that can be read after it. */
@@ -31,10 +30,6 @@ final class UploadPart extends InputStream {
   UploadPart(InputStream in, byte[] end) {
     this.in = (BufferedInputStream) in;
     this.end = end;
-  }
-
-  void skipAll() throws IOException {
-    transferTo(OutputStream.nullOutputStream());
   }
 
   @Override

@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.StringTokenizer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.JsonParameters;
@@ -58,17 +60,20 @@ public final class RequestParameters {
   }
 
   private static Map<String, String> form(String text) {
-    Map<String, String> out = new LinkedHashMap<>();
-    for (String pair : text.strip().split("&", -1)) {
-      if (pair.isEmpty()) {
-        continue;
+    Map<String, StringJoiner> values = new LinkedHashMap<>();
+    int count = 0;
+    for (StringTokenizer pairs = new StringTokenizer(text.strip(), "&"); pairs.hasMoreTokens(); ) {
+      if (++count > JsonParameters.MAX_PARAMETERS) {
+        throw new ApiException(400, "More than " + JsonParameters.MAX_PARAMETERS + " parameters");
       }
+      String pair = pairs.nextToken();
       int equals = pair.indexOf('=');
       String name = decode(equals < 0 ? pair : pair.substring(0, equals));
       String value = equals < 0 ? "" : decode(pair.substring(equals + 1));
-      out.merge(name, value, (first, next) -> first + '\0' + next);
-      limit(out);
+      values.computeIfAbsent(name, first -> new StringJoiner("\0")).add(value);
     }
+    Map<String, String> out = new LinkedHashMap<>();
+    values.forEach((name, joined) -> out.put(name, joined.toString()));
     return out;
   }
 
@@ -92,12 +97,6 @@ public final class RequestParameters {
       return JSON.readValue(text, Object.class);
     } catch (JacksonException malformed) {
       throw new ApiException(400, "The body is not JSON: " + malformed.getOriginalMessage());
-    }
-  }
-
-  private static void limit(Map<String, String> parameters) {
-    if (parameters.size() > JsonParameters.MAX_PARAMETERS) {
-      throw new ApiException(400, "More than " + JsonParameters.MAX_PARAMETERS + " parameters");
     }
   }
 }

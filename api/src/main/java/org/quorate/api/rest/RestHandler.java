@@ -43,6 +43,7 @@ final class RestHandler implements Handler {
   private final Identification identification;
   private final Duration refusalDelay;
   private final Logins logins = new Logins(Logins.AT_ONCE, Logins.PATIENCE);
+  private final RequestsInProgress inProgress = new RequestsInProgress();
 
   RestHandler(Dispatcher dispatcher, Identification identification, Duration refusalDelay) {
     this.dispatcher = dispatcher;
@@ -110,17 +111,20 @@ final class RestHandler implements Handler {
     Verb verb = verb(request.prologue().method().text());
     ServerRequestHeaders headers = request.headers();
     boolean upload = verb == Verb.POST && isForm(headers);
-    requireLimits(request, verb, upload);
-    Caller caller =
-        identification.caller(
-            verb, dispatcher.isOpen(verb, path), evidence(headers, request.remotePeer()));
-    if (upload) {
-      return upload(request, path, caller);
-    }
+    boolean open = dispatcher.isOpen(verb, path);
+    requireLimits(request, verb, upload && !open);
+    Caller caller = identification.caller(verb, open, evidence(headers, request.remotePeer()));
+    return inProgress.run(
+        caller.user(),
+        () -> upload ? upload(request, path, caller) : call(request, verb, path, caller));
+  }
+
+  private @Nullable Object call(ServerRequest request, Verb verb, String path, Caller caller) {
+
     Map<String, String> parameters =
         RequestParameters.merge(
             request.prologue().query().rawValue(),
-            headers.first(HeaderNames.CONTENT_TYPE).orElse(null),
+            request.headers().first(HeaderNames.CONTENT_TYPE).orElse(null),
             body(request, verb));
     return dispatcher.answer(new Request(verb, path, parameters, caller));
   }

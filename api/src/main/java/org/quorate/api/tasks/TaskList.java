@@ -29,8 +29,6 @@ import org.slf4j.LoggerFactory;
 
 /** The tasks of this node: runs them, and knows the ones that ended, also before a restart. */
 public final class TaskList implements Tasks {
-  /** Far above sane use; a client in a loop is told to wait instead of exhausting the host. */
-  public static final int MAX_RUNNING = 200;
 
   private static final String INTERRUPTED =
       "interrupted: quorate-api ended while this task ran; what follows was found at its next"
@@ -73,6 +71,7 @@ public final class TaskList implements Tasks {
       NodeName node, Path directory, InstantSource clock, Runnable changed, OnBehalf onBehalf)
       throws IOException {
     TaskList list = new TaskList(node, clock, new TaskFiles(directory), changed, onBehalf);
+    list.files.restrictAccess();
     list.closeLeftOver();
     return list;
   }
@@ -80,10 +79,8 @@ public final class TaskList implements Tasks {
   @Override
   public Upid start(String type, String id, UserId user, TaskBody body) {
     synchronized (running) {
-      if (running.size() >= MAX_RUNNING) {
-        throw ApiException.failed(
-            MAX_RUNNING + " tasks are running on " + node + ": wait until some have ended");
-      }
+      TaskLimits.requireRoom(node, running.keySet(), user);
+
       Upid upid =
           new Upid(
               node,

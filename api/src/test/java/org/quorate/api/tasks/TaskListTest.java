@@ -231,7 +231,7 @@ class TaskListTest {
   void aFloodOfTasksIsToldToWait() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
     List<Upid> started = new ArrayList<>();
-    for (int i = 0; i < TaskList.MAX_RUNNING; i++) {
+    for (int i = 0; i < TaskLimits.MAX_OF_ROOT; i++) {
       started.add(tasks.start("x", "", UserId.ROOT, log -> end.await()));
     }
     assertThatThrownBy(() -> tasks.start("x", "", UserId.ROOT, log -> {}))

@@ -1,0 +1,53 @@
+package org.quorate.api.tasks;
+
+import java.util.Collection;
+import org.quorate.api.ApiException;
+import org.quorate.model.NodeName;
+import org.quorate.model.Upid;
+import org.quorate.model.UserId;
+
+/**
+ * How many tasks may run on a node. root@pam, as whom HA, jobs and commands work, has a quota of
+ * its own that nobody else can use up, not even its API tokens.
+ */
+final class TaskLimits {
+  /** Far above sane use; a client in a loop is told to wait instead of exhausting the host. */
+  static final int MAX_OF_ROOT = 200;
+
+  /**
+   * With the user's tokens. Above the 64 workers of a bulk action and Terraform's default of 10.
+   */
+  static final int MAX_PER_USER = 100;
+
+  /** Of all but root@pam together; each task is a platform thread. */
+  static final int MAX_OF_USERS = 400;
+
+  private TaskLimits() {}
+
+  /**
+   * Refuses one more task of {@code caller} when a limit is reached.
+   *
+   * @throws ApiException naming the limit
+   */
+  static void requireRoom(NodeName node, Collection<Upid> running, UserId caller) {
+    String root = UserId.ROOT.toString();
+    long ofRoot = running.stream().filter(task -> task.user().equals(root)).count();
+    if (caller.equals(UserId.ROOT)) {
+      require(node, ofRoot, MAX_OF_ROOT, root);
+      return;
+    }
+    UserId user = caller.owner();
+    long own =
+        running.stream().map(Upid::user).filter(id -> !id.equals(root) && user.owns(id)).count();
+    require(node, own, MAX_PER_USER, "user '" + user + "'");
+    require(node, running.size() - ofRoot, MAX_OF_USERS, "all users");
+  }
+
+  private static void require(NodeName node, long running, int limit, String whose) {
+    if (running >= limit) {
+      throw ApiException.failed(
+          "%d tasks of %s are running on %s, which is the limit: wait until some have ended"
+              .formatted(limit, whose, node));
+    }
+  }
+}
