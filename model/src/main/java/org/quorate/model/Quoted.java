@@ -1,10 +1,25 @@
 package org.quorate.model;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /** Outside text made fit for a message: control characters become '?', long text is cut. */
 public final class Quoted {
   private static final int MAX = 80;
 
+  /** A credential's name, a URL's scheme, or the prefix of a crypt(3) hash. */
+  private static final Pattern CREDENTIAL =
+      Pattern.compile("(?i)(?:pass|secret|token|keyring|proxy)[a-z_]{0,8}|://|\\$[0-9a-z]{1,2}\\$");
+
   private Quoted() {}
+
+  /** A line of a configuration file that could not be parsed, cut where a credential may begin. */
+  public static String line(String text) {
+    Matcher credential = CREDENTIAL.matcher(text);
+    return credential.find() && credential.end() < text.length()
+        ? of(text.substring(0, credential.end()) + "…")
+        : of(text);
+  }
 
   public static String of(String text) {
     StringBuilder out = new StringBuilder();

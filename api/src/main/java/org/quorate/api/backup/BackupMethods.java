@@ -1,7 +1,6 @@
 package org.quorate.api.backup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,8 +13,10 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.GuestView;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
@@ -131,6 +132,6 @@ public final class BackupMethods implements MethodSet {
             .map(BackupName::vmid)
             .orElseThrow(() -> ApiException.parameter("volume", "It is not a guest's backup."));
     call.require("/vms/" + vmid, "VM.Backup");
-    return new String(BackupArchive.config(storages.path(volume)), StandardCharsets.UTF_8);
+    return GuestView.text(call, FileText.of(BackupArchive.config(storages.path(volume))).text());
   }
 }

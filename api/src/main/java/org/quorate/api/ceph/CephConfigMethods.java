@@ -18,10 +18,12 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.CephView;
 import org.quorate.ceph.ClusterLog;
 import org.quorate.ceph.Place;
 import org.quorate.model.config.CephConfig;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Ceph's settings, from its file and from its monitors, and its log. */
 final class CephConfigMethods {
@@ -41,11 +43,8 @@ final class CephConfigMethods {
         get(
             NODE + "/cfg/raw",
             "The text of ceph.conf.",
-            call -> place.shared().read().map(CephConfig::text).orElse("")),
-        get(
-            NODE + "/cfg/db",
-            "What the monitors keep of the configuration.",
-            call -> plain(place.json("config", "dump"))),
+            call -> CephView.text(call, place.shared().read().map(CephConfig::text).orElse(""))),
+        get(NODE + "/cfg/db", "What the monitors keep of the configuration.", this::database),
         new Method(
             Verb.GET,
             NODE + "/cfg/value",
@@ -73,6 +72,18 @@ final class CephConfigMethods {
             this::log));
   }
 
+  private Object database(Call call) throws IOException {
+    JsonNode settings = place.json("config", "dump");
+    for (JsonNode setting : settings) {
+      if (setting instanceof ObjectNode row && row.has("value")) {
+        row.put(
+            "value",
+            CephView.value(call, row.path("name").asString(""), row.path("value").asString("")));
+      }
+    }
+    return plain(settings);
+  }
+
   /** Names are answered with hyphens, however they are written. */
   private Object values(Call call) throws IOException {
     Optional<CephConfig> file = place.shared().read();
@@ -97,7 +108,7 @@ final class CephConfigMethods {
           text ->
               found
                   .computeIfAbsent(hyphens(section), name -> new LinkedHashMap<>())
-                  .put(hyphens(key), text));
+                  .put(hyphens(key), CephView.value(call, key, text)));
     }
     return found;
   }

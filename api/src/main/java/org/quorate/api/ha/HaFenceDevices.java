@@ -13,6 +13,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.disclosure.OptionView;
+import org.quorate.api.disclosure.Redaction;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceConfig;
@@ -23,6 +26,7 @@ import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
 
 /** {@code ha/fence.cfg} as administrators read and change it, and whether the devices answer. */
 final class HaFenceDevices {
@@ -52,21 +56,21 @@ final class HaFenceDevices {
       @Nullable String agent,
       @Nullable String ip,
       @Nullable String username,
-      @Nullable String password,
+      @Nullable Secret password,
       @Nullable String options,
       @Nullable List<String> nodes) {}
 
-  List<Map<String, Object>> list() throws IOException {
+  List<Map<String, Object>> list(Call call) throws IOException {
     String text = resources.files().tree().read(HaFiles.FENCE).orElse("");
     FenceConfig config = FenceConfig.parse(text);
-    return new FenceFile(text).entries().stream().map(entry -> row(entry, config)).toList();
+    return new FenceFile(text).entries().stream().map(entry -> row(call, entry, config)).toList();
   }
 
-  private static Map<String, Object> row(FenceEntry entry, FenceConfig config) {
+  private static Map<String, Object> row(Call call, FenceEntry entry, FenceConfig config) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("device", entry.name());
     row.put("agent", entry.agent());
-    Map<String, String> others = new LinkedHashMap<>(entry.options());
+    Map<String, String> others = OptionView.FENCE_DEVICE.shown(call, entry.options());
     others.keySet().removeIf(key -> key.equals(PASSWORD_FILE) || FenceEntry.isSecret(key));
     for (String key : List.of("ip", "username")) {
       Optional.ofNullable(others.remove(key)).ifPresent(value -> row.put(key, value));
@@ -107,16 +111,27 @@ final class HaFenceDevices {
     resources.edits().fence(file -> with(file, existing(file, name), wish));
   }
 
+  private static String toStore(FenceEntry entry, String key, String sent) {
+    return OptionView.FENCE_DEVICE.toStore(
+        key, sent, Optional.ofNullable(entry.options().get(key)));
+  }
+
   private FenceFile with(FenceFile file, FenceEntry entry, Wish wish) throws IOException {
     Map<String, String> options = new LinkedHashMap<>(entry.options());
     String others = wish.options();
     if (others != null) {
       options
           .keySet()
-          .removeIf(key -> !FenceEntry.isSecret(key) && !Set.of("ip", "username").contains(key));
-      options.putAll(read("options", () -> FenceEntry.options(others)));
+          .removeIf(
+              key ->
+                  !FenceEntry.isSecret(key)
+                      && !Redaction.isSecretName(key)
+                      && !Set.of("ip", "username").contains(key));
+      read("options", () -> FenceEntry.options(others))
+          .forEach((key, value) -> options.put(key, toStore(entry, key, value)));
     }
-    put(options, "ip", wish.ip());
+    String ip = wish.ip();
+    put(options, "ip", ip == null ? null : toStore(entry, "ip", ip));
     put(options, "username", wish.username());
     if (wish.password() != null) {
       options.keySet().removeAll(Set.of("password", "passwd"));
@@ -132,9 +147,10 @@ final class HaFenceDevices {
             options,
             nodes == null ? entry.connections() : connections(entry, nodes));
     FenceFile after = read("options", () -> file.with(wanted));
-    if (wish.password() != null) {
+    Secret password = wish.password();
+    if (password != null) {
       resources.files().tree().directories("priv/fence");
-      resources.files().tree().write("priv/" + SECRETS + entry.name(), wish.password() + "\n");
+      resources.files().tree().write("priv/" + SECRETS + entry.name(), password.reveal() + "\n");
     }
     return after;
   }

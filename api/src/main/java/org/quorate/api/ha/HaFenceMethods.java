@@ -11,6 +11,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.fencing.agent.AgentRunner;
+import org.quorate.model.Secret;
 
 /** {@code /cluster/ha/quorate/fence}: the devices that switch nodes off. */
 public final class HaFenceMethods implements MethodSet {
@@ -32,7 +33,7 @@ public final class HaFenceMethods implements MethodSet {
             DEVICES,
             "The fence devices, and the nodes that they switch off.",
             Parameters.none(),
-            call -> devices.list()),
+            call -> devices.list(call)),
         change(
             Verb.POST,
             DEVICES,
@@ -97,7 +98,7 @@ public final class HaFenceMethods implements MethodSet {
         given(call, "agent"),
         given(call, "ip"),
         given(call, "username"),
-        given(call, "password"),
+        call.optional("password").map(Secret::of).orElse(null),
         given(call, "options"),
         call.optional("nodes").isPresent() ? call.list("nodes") : null);
   }

@@ -1,15 +1,24 @@
 package org.quorate.api.history;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
+import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
 import org.quorate.clusterfs.difference.Difference;
+import org.quorate.model.config.FileText;
+import org.quorate.model.config.GuestConfig;
 
 /** The changes of a file as rows of the API. */
 final class FileHistory {
@@ -22,16 +31,61 @@ final class FileHistory {
     this.clusterFs = clusterFs;
   }
 
-  /** Newest first. */
+  /** All changes as they were recorded, newest first; for root@pam. */
   List<Map<String, Object>> rows(String path, int limit, boolean withDifference) {
     try {
       List<Map<String, Object>> rows = new ArrayList<>();
       for (HistoryEntry entry : clusterFs.history(path, limit)) {
         Map<String, Object> row = row(entry);
         if (withDifference && !entry.directory()) {
-          row.put("diff", difference(entry));
+          row.put("diff", versions(entry).map(both -> difference(path, both)).orElse(""));
         }
         rows.add(row);
+      }
+      return rows;
+    } catch (IOException failed) {
+      throw ApiException.failed(String.valueOf(failed.getMessage()));
+    }
+  }
+
+  /**
+   * The changes for any other caller, newest first. A VMID is reused, so the history of a guest's
+   * file ends where the present guest begins, or may have begun.
+   *
+   * @param view what the caller is shown of the file's text; empty for no differences
+   * @param mayName whether the caller may see the path from or to which the file was renamed
+   */
+  List<Map<String, Object>> limitedRows(
+      String path, int limit, Optional<UnaryOperator<String>> view, Predicate<String> mayName) {
+    boolean guest = ClusterFileView.isGuest(path);
+    try {
+      List<Map<String, Object>> rows = new ArrayList<>();
+      for (HistoryEntry entry : clusterFs.history(path, limit)) {
+        if (guest && entry.kind().equals("removed")) {
+          break;
+        }
+        Optional<Versions> versions =
+            entry.directory() || (!guest && view.isEmpty()) ? Optional.empty() : versions(entry);
+        // After a gap in the record, the previous content may be that of another guest.
+        boolean afterGap = entry.synced() || entry.kind().equals("found");
+        boolean otherGuest =
+            guest && (afterGap || versions.filter(Versions::replacesGuest).isPresent());
+        Map<String, Object> row = row(entry);
+        if (!mayName.test(entry.other())) {
+          row.remove("other");
+        }
+        view.ifPresent(
+            shown ->
+                row.put(
+                    "diff",
+                    versions
+                        .filter(both -> !otherGuest)
+                        .map(both -> difference(path, both.through(shown)))
+                        .orElse("")));
+        rows.add(row);
+        if (otherGuest || (guest && entry.kind().equals("created"))) {
+          break;
+        }
       }
       return rows;
     } catch (IOException failed) {
@@ -58,12 +112,49 @@ final class FileHistory {
     return row;
   }
 
-  /** Empty for the oldest that is kept: what was before it nobody knows. */
-  private String difference(HistoryEntry entry) throws IOException {
+  /** A file's content around one change; null where the file did not exist. */
+  private static final class Versions {
+    final byte @Nullable [] before;
+    final byte @Nullable [] after;
+
+    Versions(byte @Nullable [] before, byte @Nullable [] after) {
+      this.before = before;
+      this.after = after;
+    }
+
+    Versions through(UnaryOperator<String> view) {
+      return new Versions(through(view, before), through(view, after));
+    }
+
+    private static byte @Nullable [] through(UnaryOperator<String> view, byte @Nullable [] file) {
+      return file == null
+          ? null
+          : view.apply(FileText.of(file).text()).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** A removal and a creation within a second are recorded as one change. */
+    boolean replacesGuest() {
+      Optional<String> earlier = guestUuid(before);
+      return earlier.isPresent() && !earlier.equals(guestUuid(after));
+    }
+
+    private static Optional<String> guestUuid(byte @Nullable [] file) {
+      return Optional.ofNullable(file)
+          .flatMap(bytes -> GuestConfig.parse(FileText.of(bytes).text()).get("smbios1"))
+          .flatMap(
+              smbios ->
+                  Arrays.stream(smbios.split(","))
+                      .filter(part -> part.startsWith("uuid="))
+                      .findFirst());
+    }
+  }
+
+  /** Empty for the oldest change that is kept, since the content before it is unknown. */
+  private Optional<Versions> versions(HistoryEntry entry) throws IOException {
     HistoryContent content = clusterFs.historyContent(entry.path(), entry.number());
     boolean created = entry.kind().equals("created");
     if (content.previous().isEmpty() && !created) {
-      return "";
+      return Optional.empty();
     }
     byte[] before =
         created
@@ -72,7 +163,11 @@ final class FileHistory {
                 .historyContent(entry.path(), content.previous().getAsLong())
                 .bytes()
                 .orElse(null);
-    String text = Difference.of(entry.path(), before, content.bytes().orElse(null)).text();
+    return Optional.of(new Versions(before, content.bytes().orElse(null)));
+  }
+
+  private static String difference(String path, Versions versions) {
+    String text = Difference.of(path, versions.before, versions.after).text();
     return text.length() <= DIFFERENCE_MAX
         ? text
         : text.substring(0, text.lastIndexOf('\n', DIFFERENCE_MAX) + 1)

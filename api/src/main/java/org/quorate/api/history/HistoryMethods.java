@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -13,17 +15,19 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.ClusterFileView;
+import org.quorate.api.disclosure.Redaction;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.client.Durability;
 import org.quorate.clusterfs.client.WriteFigures;
 import org.quorate.model.NodeName;
-import org.quorate.model.UserId;
+import org.quorate.model.Quoted;
 
 /**
  * The record of one node's quorate-clusterfs. What each node knows differs: who made a change is
- * known on the node where it was made only. Files below priv/ are shown to root@pam alone.
+ * known on the node where it was made only. {@link ClusterFileView} decides what a caller is shown.
  */
 public final class HistoryMethods implements MethodSet {
   private static final int USUAL_LIMIT = 20;
@@ -80,10 +84,26 @@ public final class HistoryMethods implements MethodSet {
 
   private Object list(Call call) {
     String path = TreePath.of(call.string("path"), me);
-    if (TreePath.isPrivate(path) && !call.user().equals(UserId.ROOT)) {
-      throw new ApiException(403, "Permission check failed (user != root@pam)");
+    int limit = call.integer("limit", USUAL_LIMIT);
+    boolean withDifference = call.flag("diff", false);
+    if (Redaction.isRoot(call)) {
+      return history.rows(path, limit, withDifference);
     }
-    return history.rows(path, call.integer("limit", USUAL_LIMIT), call.flag("diff", false));
+    if (!ClusterFileView.mayAudit(call, path)) {
+      throw new ApiException(
+          403,
+          "Permission check failed (the history of '%s' needs the privilege to read that object, or root@pam)"
+              .formatted(Quoted.of(path)));
+    }
+    Optional<UnaryOperator<String>> view =
+        withDifference ? ClusterFileView.content(call, path) : Optional.empty();
+    if (withDifference && view.isEmpty()) {
+      throw new ApiException(
+          403,
+          "Permission check failed (differences of '%s' are for root@pam only; omit 'diff')"
+              .formatted(Quoted.of(path)));
+    }
+    return history.limitedRows(path, limit, view, other -> ClusterFileView.mayAudit(call, other));
   }
 
   private Object restore(Call call) {

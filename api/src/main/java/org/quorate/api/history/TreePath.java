@@ -39,9 +39,4 @@ final class TreePath {
     }
     return OWN_DIRECTORIES.contains(first) ? "nodes/" + me + "/" + path : path;
   }
-
-  /** Whether only root may see it. */
-  static boolean isPrivate(String path) {
-    return path.matches("(?:nodes/[^/]+/)?priv(?:/.*)?");
-  }
 }

@@ -3,12 +3,18 @@ package org.quorate.api.host;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.ClusterFileView;
+import org.quorate.api.disclosure.InterfacesView;
+import org.quorate.api.disclosure.Redaction;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
 
@@ -19,35 +25,47 @@ public final class ReportMethods implements MethodSet {
 
   private static final int FILE_MAX = 64 * 1024;
 
-  /** Of the host; none of them has a password in it. */
-  private static final List<String> FILES =
-      List.of(
-          "/etc/os-release",
-          "/proc/cmdline",
-          "/etc/hosts",
-          "/etc/network/interfaces",
-          "/etc/pve/corosync.conf",
-          "/etc/pve/datacenter.cfg",
-          "/etc/pve/storage.cfg",
-          "/etc/pve/ha/resources.cfg",
-          "/etc/pve/ha/rules.cfg",
-          "/etc/pve/ha/manager_status");
+  private static final String OMITTED = "(omitted: you lack the privilege to read this)";
 
-  private static final List<List<String>> COMMANDS =
+  /** Below /etc/pve; {@link ClusterFileView} decides what is shown of each. */
+  private static final List<String> CLUSTER_FILES =
       List.of(
-          List.of("date", "--rfc-3339=seconds"),
-          List.of("uptime"),
-          List.of("lscpu"),
-          List.of("free", "--mebi"),
-          List.of("systemctl", "--no-pager", "--failed"),
-          List.of("corosync-quorumtool", "-s"),
-          List.of("corosync-cfgtool", "-s"),
-          List.of("ip", "-brief", "address"),
-          List.of("ip", "route"),
-          List.of("lsblk", "--ascii", "-o", "NAME,SIZE,TYPE,FSTYPE,MOUNTPOINT,MODEL"),
-          List.of("df", "-hT", "--local"),
-          List.of("lspci", "-nnk"),
-          List.of("journalctl", "--boot", "--priority=err", "--lines=100", "--no-pager"));
+          "corosync.conf",
+          "datacenter.cfg",
+          "storage.cfg",
+          "ha/resources.cfg",
+          "ha/rules.cfg",
+          "ha/manager_status");
+
+  /** A command, and who may read its output: whoever gets the same facts from another method. */
+  private record Command(Predicate<Call> readers, List<String> argv) {
+    static Command of(Predicate<Call> readers, String... argv) {
+      return new Command(readers, List.of(argv));
+    }
+  }
+
+  private static final Predicate<Call> NODE_AUDITORS = call -> true;
+  private static final Predicate<Call> CLUSTER_AUDITORS = call -> call.may("/", "Sys.Audit");
+  private static final Predicate<Call> LOG_READERS =
+      call -> call.may("/nodes/" + call.node(), "Sys.Syslog");
+
+  private static final List<Command> COMMANDS =
+      List.of(
+          Command.of(NODE_AUDITORS, "date", "--rfc-3339=seconds"),
+          Command.of(NODE_AUDITORS, "uptime"),
+          Command.of(NODE_AUDITORS, "lscpu"),
+          Command.of(NODE_AUDITORS, "free", "--mebi"),
+          Command.of(LOG_READERS, "systemctl", "--no-pager", "--failed"),
+          Command.of(CLUSTER_AUDITORS, "corosync-quorumtool", "-s"),
+          Command.of(NODE_AUDITORS, "corosync-cfgtool", "-s"),
+          Command.of(NODE_AUDITORS, "ip", "-brief", "address"),
+          Command.of(NODE_AUDITORS, "ip", "route"),
+          Command.of(
+              CLUSTER_AUDITORS, "lsblk", "--ascii", "-o", "NAME,SIZE,TYPE,FSTYPE,MOUNTPOINT,MODEL"),
+          Command.of(CLUSTER_AUDITORS, "df", "-hT", "--local"),
+          Command.of(CLUSTER_AUDITORS, "lspci", "-nnk"),
+          Command.of(
+              LOG_READERS, "journalctl", "--boot", "--priority=err", "--lines=100", "--no-pager"));
 
   private final Path root;
   private final HostCommands host;
@@ -69,33 +87,43 @@ public final class ReportMethods implements MethodSet {
             "All about a node, as text for whoever is asked for help.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
-            call -> report()));
+            this::report));
   }
 
-  private Object report() throws InterruptedException {
+  private Object report(Call call) throws InterruptedException {
     StringBuilder text = new StringBuilder("quorate " + ProductVersion.VERSION + "\n");
-    for (String file : FILES) {
-      section(text, "cat " + file, read(file));
+    Optional<UnaryOperator<String>> whole = Optional.of(UnaryOperator.identity());
+    file(text, "/etc/os-release", whole);
+    // Boot parameters can hold the credentials of a network root disk.
+    file(text, "/proc/cmdline", Redaction.isRoot(call) ? whole : Optional.empty());
+    file(text, "/etc/hosts", whole);
+    file(text, "/etc/network/interfaces", Optional.of(file -> InterfacesView.text(call, file)));
+    for (String file : CLUSTER_FILES) {
+      file(text, "/etc/pve/" + file, ClusterFileView.content(call, file));
     }
-    for (List<String> command : COMMANDS) {
-      section(text, String.join(" ", command), run(command));
+    for (Command command : COMMANDS) {
+      section(
+          text,
+          String.join(" ", command.argv()),
+          command.readers().test(call) ? run(command.argv()) : OMITTED);
     }
     return text.toString();
+  }
+
+  private void file(StringBuilder text, String file, Optional<UnaryOperator<String>> view) {
+    section(text, "cat " + file, view.map(shown -> read(file, shown)).orElse(OMITTED));
   }
 
   private static void section(StringBuilder text, String title, String content) {
     text.append("\n# ").append(title).append("\n\n").append(content.stripTrailing()).append('\n');
   }
 
-  private String read(String file) {
+  private String read(String file, UnaryOperator<String> view) {
     try {
       String text =
-          FileText.of(ReadLimit.DEFAULT.readBytes(root.resolve(file.substring(1)))).text();
-      return text.substring(0, Math.min(text.length(), FILE_MAX))
-          .lines()
-          .map(
-              line -> line.replaceAll("(?i)^(\\s*\\S*(password|secret|token)\\S*[:\\s]).*", "$1 …"))
-          .collect(Collectors.joining("\n"));
+          view.apply(
+              FileText.of(ReadLimit.DEFAULT.readBytes(root.resolve(file.substring(1)))).text());
+      return text.substring(0, Math.min(text.length(), FILE_MAX));
     } catch (IOException unreadable) {
       return "(" + unreadable + ")";
     }

@@ -21,9 +21,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.OptionView;
 import org.quorate.api.sections.SectionFile;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.Quoted;
+import org.quorate.model.Secret;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.tls.HostClient;
@@ -77,7 +79,7 @@ public final class MetricMethods implements MethodSet {
             call ->
                 file.read().sections().stream()
                     .filter(one -> TYPES.contains(one.type()))
-                    .map(MetricMethods::row)
+                    .map(one -> row(call, one))
                     .toList()),
         new Method(
             Verb.GET,
@@ -85,7 +87,7 @@ public final class MetricMethods implements MethodSet {
             "A server that is told the nodes' figures.",
             Parameters.none(),
             MAY_LOOK,
-            call -> row(server(call.path("id")))),
+            call -> row(call, server(call.path("id")))),
         new Method(
             Verb.POST,
             ONE,
@@ -151,8 +153,9 @@ public final class MetricMethods implements MethodSet {
             "otel-verify-ssl");
   }
 
-  private static Map<String, Object> row(Section server) {
-    Map<String, Object> row = new LinkedHashMap<>(server.properties());
+  private static Map<String, Object> row(Call call, Section server) {
+    Map<String, Object> row =
+        new LinkedHashMap<>(OptionView.METRIC_SERVER.shown(call, server.properties()));
     row.put("id", server.id());
     row.put("type", server.type());
     row.put("disable", isTold(server) ? 0 : 1);
@@ -215,7 +218,10 @@ public final class MetricMethods implements MethodSet {
         out =
             one.getValue().isBlank()
                 ? out.without(one.getKey())
-                : out.with(one.getKey(), one.getValue());
+                : out.with(
+                    one.getKey(),
+                    OptionView.METRIC_SERVER.toStore(
+                        one.getKey(), one.getValue(), before.get(one.getKey())));
       }
     }
     for (String key : call.list("delete")) {
@@ -288,7 +294,7 @@ public final class MetricMethods implements MethodSet {
     for (Section server : servers) {
       String problem = "";
       try {
-        String token = tree.read(secret(server.id())).orElse("").strip();
+        Secret token = Secret.of(tree.read(secret(server.id())).orElse("").strip());
         new MetricServer(server, token).tell(figures, clock.instant().getEpochSecond(), http);
       } catch (IOException | RuntimeException failed) {
         problem = String.valueOf(failed.getMessage());

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
 import org.quorate.model.tls.UnprovenTls;
 
@@ -23,7 +24,7 @@ import org.quorate.model.tls.UnprovenTls;
  *
  * @param token for InfluxDB over HTTP; empty when it wants none
  */
-record MetricServer(Section settings, String token) {
+record MetricServer(Section settings, Secret token) {
   static final String INFLUX = "influxdb";
   static final String GRAPHITE = "graphite";
 
@@ -154,8 +155,12 @@ record MetricServer(Section settings, String token) {
         HttpRequest.newBuilder(address)
             .timeout(limit())
             .POST(HttpRequest.BodyPublishers.ofString(body));
-    if (!token.isEmpty()) {
-      request.header("Authorization", "Token " + token);
+    if (token.length() > 0) {
+      try {
+        request.header("Authorization", "Token " + token.reveal());
+      } catch (IllegalArgumentException quotesTheToken) {
+        throw new IOException("its token has characters that HTTP does not allow: set it again");
+      }
     }
     HttpResponse<Void> response =
         http.get().send(request.build(), HttpResponse.BodyHandlers.discarding());

@@ -12,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.OptionView;
 import org.quorate.ha.files.Tree;
 
 /** {@code /cluster/options} in datacenter.cfg, and {@code /nodes/{node}/config}. */
@@ -28,7 +29,7 @@ public final class OptionMethods implements MethodSet {
 
   public OptionMethods(Tree tree, FileLock lock) {
     cluster =
-        new Options(tree, lock)
+        new Options(OptionView.DATACENTER, tree, lock)
             .text("bwlimit", "Limits in KiB/s", "default", "clone", "migration", "move", "restore")
             .plain("consent-text", DESCRIPTION, "Shown before a login")
             .plain(
@@ -77,7 +78,7 @@ public final class OptionMethods implements MethodSet {
             .parts("user-tag-access", "Who may give which tags", "user-allow", "user-allow-list")
             .parts("webauthn", "A second factor", "rp", "id", "origin", "allow-subdomains");
     node =
-        new Options(tree, lock)
+        new Options(OptionView.NODE, tree, lock)
             .plain("ballooning-target", Type.integer(0, 100), "Percent of memory to be used")
             .plain("description", DESCRIPTION, "Notes about the node")
             .parts("location", "Where the node stands", PLACE)
@@ -128,7 +129,7 @@ public final class OptionMethods implements MethodSet {
 
   /** What a login window and a console need is for every user. */
   private Object datacenter(Call call) throws IOException {
-    Map<String, Object> all = cluster.read(DATACENTER);
+    Map<String, Object> all = cluster.read(call, DATACENTER);
     if (!call.may("/", "Sys.Audit")) {
       all.keySet().retainAll(List.of("console", "keyboard", "language", "tag-style"));
     }
@@ -136,7 +137,7 @@ public final class OptionMethods implements MethodSet {
   }
 
   private Object ofNode(Call call) throws IOException {
-    Map<String, Object> all = node.read(path(call));
+    Map<String, Object> all = node.read(call, path(call));
     String only = call.optional("property").orElse("all");
     if (!only.equals("all")) {
       if (!node.has(only)) {

@@ -15,6 +15,7 @@ import org.quorate.api.FileLock;
 import org.quorate.api.Parameters;
 import org.quorate.api.TextDigest;
 import org.quorate.api.Type;
+import org.quorate.api.disclosure.OptionView;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.PropertyString;
@@ -32,13 +33,15 @@ final class Options {
    */
   private record Option(String name, Type type, List<String> parts, boolean whole) {}
 
+  private final OptionView view;
   private final Tree tree;
   private final FileLock lock;
   private final Map<String, Option> known = new LinkedHashMap<>();
   private final Parameters.Builder parameters = Parameters.builder();
   private @Nullable Pattern families;
 
-  Options(Tree tree, FileLock lock) {
+  Options(OptionView view, Tree tree, FileLock lock) {
+    this.view = view;
     this.tree = tree;
     this.lock = lock;
   }
@@ -85,10 +88,11 @@ final class Options {
         .build();
   }
 
-  Map<String, Object> read(String path) throws IOException {
+  Map<String, Object> read(Call call, String path) throws IOException {
     String text = tree.read(path).orElse("");
     Map<String, Object> out = new LinkedHashMap<>();
-    new OptionFile(text).values().forEach((name, value) -> out.put(name, shown(name, value)));
+    view.shown(call, new OptionFile(text).values())
+        .forEach((name, value) -> out.put(name, shown(name, value)));
     out.put(DIGEST, TextDigest.of(text));
     return out;
   }
@@ -162,7 +166,9 @@ final class Options {
       file = file.without(name);
     }
     for (Map.Entry<String, String> option : set.entrySet()) {
-      file = file.with(option.getKey(), option.getValue());
+      String key = option.getKey();
+      Optional<String> stored = Optional.ofNullable(file.values().get(key));
+      file = file.with(key, view.toStore(key, option.getValue(), stored));
     }
     if (!file.text().equals(before)) {
       tree.write(path, file.text());

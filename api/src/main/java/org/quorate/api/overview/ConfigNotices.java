@@ -14,6 +14,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.api.access.AccessNotices;
 import org.quorate.api.backup.JobList;
+import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.ha.files.HaFileNotices;
@@ -50,7 +51,11 @@ public final class ConfigNotices implements MethodSet {
             "What was skipped, or read with a guess, in the configuration files of /etc/pve.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            call -> all().stream().map(ConfigNotices::row).toList()));
+            call ->
+                all().stream()
+                    .flatMap(notice -> ClusterFileView.notice(call, notice).stream())
+                    .map(ConfigNotices::row)
+                    .toList()));
   }
 
   static Map<String, Object> row(FileNotice notice) {

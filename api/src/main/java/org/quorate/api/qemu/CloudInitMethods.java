@@ -12,8 +12,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.GuestView;
 import org.quorate.guest.CloudInit;
 import org.quorate.guest.Guests;
+import org.quorate.model.config.PropertyString;
+import org.quorate.storage.VolumeId;
 
 /** What a guest reads on its cloud-init drive. */
 final class CloudInitMethods {
@@ -50,7 +53,7 @@ final class CloudInitMethods {
                 .required("type", Type.oneOf("user", "network", "meta"), "Which one")
                 .build(),
             MAY_LOOK,
-            call -> guests.cloudInit().text(call.vmid(), call.string("type"))));
+            this::dump));
   }
 
   private Object pending(Call call) throws IOException {
@@ -66,6 +69,23 @@ final class CloudInitMethods {
       rows.add(row);
     }
     return rows;
+  }
+
+  /** No other method shows a snippet's content, and snippets often hold credentials. */
+  private Object dump(Call call) throws IOException {
+    String part = call.string("type");
+    String custom = guests.config(call.vmid()).get("cicustom").orElse("");
+    String snippet = PropertyString.parse(custom, "user").asMap().get(part);
+    if (snippet == null) {
+      return GuestView.cloudInit(call, guests.cloudInit().text(call.vmid(), part));
+    }
+    call.require("/vms/" + call.vmid(), "VM.Config.Cloudinit");
+    call.require(
+        "/storage/" + VolumeId.parse(snippet).storage(),
+        "Datastore.AllocateSpace",
+        "Datastore.AllocateTemplate",
+        "Datastore.Allocate");
+    return guests.cloudInit().text(call.vmid(), part);
   }
 
   private @Nullable Object update(Call call) throws IOException, InterruptedException {

@@ -7,6 +7,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
+import org.quorate.api.disclosure.GuestView;
 import org.quorate.guest.config.OptionCheck;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
@@ -60,7 +61,8 @@ final class GuestOptions {
         .forEach(
             (key, value) -> {
               boolean family = call.extra().containsKey(key);
-              if (family || key.equals(CDROM) || VmOption.of(key).isPresent()) {
+              boolean option = family || key.equals(CDROM) || VmOption.of(key).isPresent();
+              if (option && !GuestView.isMask(key, value)) {
                 options.put(key, value);
                 check(key, value, errors);
               }
@@ -92,10 +94,8 @@ final class GuestOptions {
     return json;
   }
 
-  static Object json(String key, String value) {
-    if (key.equals("cipassword")) {
-      return "**********"; // not even its hash is for whoever may look
-    }
+  static Object json(String key, String stored) {
+    String value = GuestView.value(key, stored);
     VmOption.Kind kind = VmOption.of(key).map(VmOption::kind).orElse(null);
     if (kind instanceof VmOption.Kind.Bool && Flag.parse(value).isPresent()) {
       return Flag.isOn(value) ? 1L : 0L;

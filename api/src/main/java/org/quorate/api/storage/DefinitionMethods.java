@@ -15,6 +15,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.OptionView;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Flag;
@@ -87,7 +88,7 @@ final class DefinitionMethods implements MethodSet {
             "What is defined of a storage.",
             Parameters.none(),
             Permission.on(ONE, "Datastore.Allocate"),
-            call -> row(definition(call), file.digest())),
+            call -> row(call, definition(call), file.digest())),
         new Method(
             Verb.PUT,
             ONE,
@@ -114,7 +115,7 @@ final class DefinitionMethods implements MethodSet {
     return storages.config().storages().stream()
         .filter(one -> call.optional("type").map(one.type()::equals).orElse(true))
         .filter(one -> call.may(ALL + "/" + one.id(), "Datastore.Audit", "Datastore.AllocateSpace"))
-        .map(one -> row(one, digest))
+        .map(one -> row(call, one, digest))
         .toList();
   }
 
@@ -131,11 +132,13 @@ final class DefinitionMethods implements MethodSet {
     return value.matches("[0-9]{1,9}") ? number(value) : value;
   }
 
-  private static Map<String, Object> row(StorageDefinition storage, String digest) {
+  private static Map<String, Object> row(Call call, StorageDefinition storage, String digest) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("storage", storage.id().value());
     row.put("type", storage.type());
-    storage.options().forEach((key, value) -> row.put(key, json(key, value)));
+    OptionView.STORAGE
+        .shown(call, storage.options())
+        .forEach((key, value) -> row.put(key, json(key, value)));
     if (storage.isDirectory()) {
       row.put("path", storage.directory().toString());
     }
@@ -205,8 +208,9 @@ final class DefinitionMethods implements MethodSet {
       if (SECRET.contains(key) || List.of("storage", "type", "delete", "digest").contains(key)) {
         continue;
       }
-      String value =
+      String sent =
           LISTS.contains(key) ? String.join(",", call.list(key)) : given.getValue().strip();
+      String value = OptionView.STORAGE.toStore(key, sent, section.get(key));
       type.refusal(key, value)
           .ifPresent(
               why -> {

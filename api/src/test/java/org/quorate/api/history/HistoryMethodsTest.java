@@ -178,11 +178,4 @@ class HistoryMethodsTest {
       assertThatThrownBy(() -> TreePath.of(wrong, me)).isInstanceOf(ApiException.class);
     }
   }
-
-  @Test
-  void secretsAreKnownByTheirDirectory() {
-    assertThat(TreePath.isPrivate("priv/token.cfg")).isTrue();
-    assertThat(TreePath.isPrivate("nodes/node1/priv/x")).isTrue();
-    assertThat(TreePath.isPrivate("privacy.cfg")).isFalse();
-  }
 }

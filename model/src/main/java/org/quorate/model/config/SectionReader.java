@@ -71,7 +71,7 @@ final class SectionReader {
     close();
     Header header = Header.of(text).orElse(null);
     if (header == null) {
-      skip(raw, number, "'" + Quoted.of(text) + "' is not a section header 'type: id'");
+      skip(raw, number, "'" + Quoted.line(text) + "' is not a section header 'type: id'");
       skipping = true;
     } else if (!ids.add(header.id())) {
       skip(raw, number, "section '" + Quoted.of(header.id()) + "' is there a second time");
@@ -90,9 +90,9 @@ final class SectionReader {
       skip(
           raw,
           number,
-          "'" + Quoted.of(text) + "' stands outside a section, which a blank line ends");
+          "'" + Quoted.line(text) + "' stands outside a section, which a blank line ends");
     } else if (key == null) {
-      skip(raw, number, "'" + Quoted.of(text) + "' is not a property 'key value'");
+      skip(raw, number, "'" + Quoted.line(text) + "' is not a property 'key value'");
     } else if (!open.keys().add(key)) {
       skip(raw, number, "'" + key + "' of '" + Quoted.of(open.id()) + "' is given twice");
     } else {

@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.quorate.clusterfs.difference.Difference;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
@@ -49,14 +50,14 @@ public final class NetworkFiles {
   }
 
   /** The changes that are not applied, as {@code diff -u} shows them; empty when there are none. */
-  public String changes() throws IOException {
+  public String changes(UnaryOperator<String> view) throws IOException {
     Optional<String> changed = read(wanted);
     return changed.isEmpty()
         ? ""
         : Difference.of(
                 "etc/network/interfaces",
-                applied().getBytes(StandardCharsets.UTF_8),
-                changed.get().getBytes(StandardCharsets.UTF_8))
+                view.apply(applied()).getBytes(StandardCharsets.UTF_8),
+                view.apply(changed.get()).getBytes(StandardCharsets.UTF_8))
             .text();
   }
 

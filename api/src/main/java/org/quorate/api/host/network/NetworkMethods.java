@@ -19,6 +19,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.InterfacesView;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
@@ -103,7 +104,10 @@ public final class NetworkMethods implements MethodSet {
                         || type.equals(one.get("type"))
                         || type.startsWith("any_") && "bridge".equals(one.get("type")))
             .toList();
-    String waiting = changes.changes();
+    String waiting =
+        call.may("/nodes/" + call.node(), "Sys.Audit", "Sys.Modify")
+            ? changes.changes(text -> InterfacesView.text(call, text))
+            : "";
     return waiting.isEmpty() ? rows : new Page(rows, Map.of("changes", waiting));
   }
 

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.quorate.api.ApiException;
 import org.quorate.api.TaskLog;
+import org.quorate.api.disclosure.InterfacesView;
 import org.quorate.api.host.HostCommands;
 import org.quorate.model.NodeName;
 import org.quorate.storage.process.Whole;
@@ -63,7 +64,7 @@ public final class Reload {
     // A text that ifupdown2 cannot read is refused before anything changes.
     var readable =
         host.run(List.of("ifquery", "--all", "--interfaces", files.pending().toString()));
-    files.changes().lines().forEach(log::line);
+    files.changes(InterfacesView::text).lines().forEach(log::line);
     files.replace();
     try {
       log.line("ifreload --all");

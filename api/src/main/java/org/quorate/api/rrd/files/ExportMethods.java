@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,8 @@ import org.quorate.api.Permission;
 import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.ClusterFileView;
+import org.quorate.api.disclosure.Redaction;
 import org.quorate.model.NodeName;
 
 /** {@code /cluster/metrics/export}: all figures at once, for programs that fetch them. */
@@ -83,7 +86,32 @@ public final class ExportMethods implements MethodSet {
                     "Only later ones, in seconds since 1970")
                 .build(),
             Permission.on("/", "Sys.Audit"),
-            call -> Map.of("data", points(call))));
+            call -> Map.of("data", visible(call, points(call)))));
+  }
+
+  /** The figures of what the caller sees in {@code /cluster/resources}. */
+  private static List<Object> visible(Call call, List<Object> points) {
+    if (Redaction.isRoot(call)) {
+      return points;
+    }
+    Map<String, Boolean> known = new HashMap<>();
+    return points.stream()
+        .filter(
+            point ->
+                point instanceof Map<?, ?> row
+                    && known.computeIfAbsent(
+                        String.valueOf(row.get("id")), id -> mayAudit(call, id)))
+        .toList();
+  }
+
+  private static boolean mayAudit(Call call, String id) {
+    String name = id.substring(id.lastIndexOf('/') + 1);
+    return switch (id.split("/", 2)[0]) {
+      case "node" -> call.may("/nodes/" + name, "Sys.Audit");
+      case "qemu", "lxc" -> call.may("/vms/" + name, "VM.Audit");
+      case "storage" -> ClusterFileView.mayAuditStorage(call, name);
+      default -> false;
+    };
   }
 
   private List<Object> points(Call call) throws IOException {

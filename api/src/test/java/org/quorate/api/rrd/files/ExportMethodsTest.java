@@ -7,16 +7,19 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
 import org.quorate.api.OtherNodes;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
+import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 
 /** Every figure comes with whose it is and when it was so. */
@@ -37,6 +40,17 @@ class ExportMethodsTest {
   @TempDir private Path directory;
 
   private @Nullable Object export(Map<String, String> parameters) {
+    return export(Caller.LOCAL_ROOT, parameters);
+  }
+
+  @Test
+  void anAuditorOfTheSystemGetsNoFiguresOfGuests() {
+    Caller auditor = new Caller(UserId.parse("anna@pve"), "127.0.0.1", null, null, false);
+    assertThat(export(auditor, Map.of())).asString().contains("node/node1").doesNotContain("qemu/");
+    assertThat(export(auditor, Map.of("history", "1"))).asString().doesNotContain("qemu/");
+  }
+
+  private @Nullable Object export(Caller caller, Map<String, String> parameters) {
     try (FigureHistory history = FigureHistory.open(directory, Set::of, CLOCK)) {
       history.guest(new VmId(100), Map.of("cpu", 0.25));
       ExportMethods methods =
@@ -50,13 +64,16 @@ class ExportMethodsTest {
               () -> List.of(new NodeName("node2"), new NodeName("node3")),
               NODES,
               CLOCK);
+      MethodTable table =
+          new MethodTable(
+              List.of(methods),
+              user -> Optional.of((path, privilege) -> privilege.equals("Sys.Audit")));
       Object answer =
-          new MethodTable(List.of(methods))
-              .answer(
-                  Verb.GET,
-                  "/cluster/metrics/export",
-                  parameters,
-                  new TasksAtOnce(new NodeName("node1"), List.of()));
+          table.answer(
+              table.find(Verb.GET, "/cluster/metrics/export"),
+              caller,
+              parameters,
+              new TasksAtOnce(new NodeName("node1"), List.of()));
       return answer instanceof Map<?, ?> map ? map.get("data") : answer;
     }
   }
