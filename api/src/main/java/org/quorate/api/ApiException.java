@@ -32,6 +32,11 @@ public final class ApiException extends RuntimeException {
     return new ApiException(400, "Parameter verification failed.", errors);
   }
 
+  /** Status 403: the caller lacks what {@code reason} names. */
+  public static ApiException denied(String reason) {
+    return new ApiException(403, "Permission check failed (" + reason + ")");
+  }
+
   /** Status 500: the work failed; the message says why. */
   public static ApiException failed(String message) {
     return new ApiException(500, message);

@@ -1,5 +1,6 @@
 package org.quorate.api;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Collections;
@@ -60,13 +61,29 @@ public final class Call {
     return Arrays.stream(privileges).anyMatch(privilege -> held.has(path, privilege));
   }
 
+  /** Whether the caller is root@pam itself, and not one of its tokens. */
+  public boolean isRoot() {
+    return UserId.ROOT.equals(caller.user());
+  }
+
+  /** As {@link Privileges.Held#claimed}. */
+  public Optional<Long> claimed(VmId vmid) throws IOException {
+    return held.claimed(vmid);
+  }
+
+  /** The same user, for requests that this call sends on. Each node checks them again. */
+  public Caller onward() {
+    return isRoot() ? Caller.LOCAL_ROOT : new Caller(user(), client(), null, null, false);
+  }
+
   /** Equal for two calls whose callers may the same. */
   public Object rights() {
     return held;
   }
 
   /**
-   * Refuses unless {@link #may}.
+   * Refuses unless {@link #may}. Only for the guards of {@link Permission}: a handler that checks
+   * by itself would make the method table untrue.
    *
    * @throws ApiException status 403 naming path and privileges
    */
@@ -138,7 +155,8 @@ public final class Call {
     return Optional.ofNullable(file);
   }
 
-  private String variableOrParameter(String name) {
+  /** The path's variable, or else the required parameter of that name. */
+  public String variableOrParameter(String name) {
     String variable = variables.get(name);
     return variable != null ? variable : string(name);
   }

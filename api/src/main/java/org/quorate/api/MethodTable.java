@@ -116,7 +116,7 @@ public final class MethodTable {
    * @throws ApiException status 401 or 403
    */
   Privileges.Held check(Found found, Caller caller, Map<String, String> parameters) {
-    return access.check(found.method().permission(), caller, found.variables(), parameters);
+    return access.admit(found, caller, parameters);
   }
 
   /**
@@ -142,7 +142,9 @@ public final class MethodTable {
     }
     Call call = Verification.call(found, caller, held, parameters, tasks, file);
     try {
-      return found.method().handler().answer(call);
+      Access.enforce(found, held, call);
+      Method method = found.method();
+      return Access.filter(method.permission(), call, method.handler().answer(call));
     } catch (ApiException error) {
       throw error;
     } catch (InvalidInput refused) {

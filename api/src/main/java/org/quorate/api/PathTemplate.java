@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A method's path, cut into literal segments and {@code {variables}}. */
@@ -69,13 +70,18 @@ record PathTemplate(List<String> segments) {
     return VARIABLE.matcher(template).replaceAll("{}");
   }
 
-  /** The template with the variables filled in. */
-  static String fill(String template, Map<String, String> variables) {
-    String out = template;
-    for (Map.Entry<String, String> variable : variables.entrySet()) {
-      out = out.replace("{" + variable.getKey() + "}", variable.getValue());
+  /** The template with its variables filled in; empty if one has no value. */
+  static Optional<String> fill(String template, Map<?, ?> values) {
+    StringBuilder out = new StringBuilder();
+    Matcher variable = VARIABLE.matcher(template);
+    while (variable.find()) {
+      Object value = values.get(template.substring(variable.start() + 1, variable.end() - 1));
+      if (value == null) {
+        return Optional.empty();
+      }
+      variable.appendReplacement(out, Matcher.quoteReplacement(value.toString()));
     }
-    return out;
+    return Optional.of(variable.appendTail(out).toString());
   }
 
   private static boolean isVariable(String segment) {

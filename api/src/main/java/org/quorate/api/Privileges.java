@@ -1,7 +1,9 @@
 package org.quorate.api;
 
+import java.io.IOException;
 import java.util.Optional;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 
 /** What was given to users; decides {@link Permission.On}. */
 @FunctionalInterface
@@ -19,5 +21,13 @@ public interface Privileges {
   @FunctionalInterface
   interface Held {
     boolean has(String path, String privilege);
+
+    /**
+     * When a pool's user took this VMID for a new guest, in seconds since 1970. Privileges on the
+     * guest do not cover older backups. Empty for other guests.
+     */
+    default Optional<Long> claimed(VmId vmid) throws IOException {
+      return Optional.empty();
+    }
   }
 }

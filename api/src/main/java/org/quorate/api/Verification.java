@@ -48,13 +48,16 @@ final class Verification {
     return new Call(caller, held, variables, verification.normal, verification.extra, tasks, file);
   }
 
+  /** The type of a variable or declared parameter. */
+  static Type type(Parameters schema, String name) {
+    return schema
+        .find(name)
+        .map(Parameters.Declared::type)
+        .orElse(VARIABLES.getOrDefault(name, Type.STRING));
+  }
+
   private void variable(String name, String value) {
-    Type type =
-        schema
-            .find(name)
-            .map(Parameters.Declared::type)
-            .orElse(VARIABLES.getOrDefault(name, Type.STRING));
-    type.refusal(value).ifPresent(why -> errors.put(name, why));
+    type(schema, name).refusal(value).ifPresent(why -> errors.put(name, why));
   }
 
   /** A parameter may repeat a variable of the path, but not contradict it. */

@@ -146,11 +146,20 @@ public final class AnyCalls {
     int stranger = status(method, path, right, Caller.nobody("192.0.2.9"));
     int poor = status(method, path, right, new Caller(POOR, "192.0.2.9", null, null, false));
     boolean wrong =
-        switch (method.permission()) {
+        switch (method.permission().parts().getFirst()) {
           case Permission.World() -> false;
-          case Permission.AnyUser() -> stranger != 401 && stranger != 403;
+          case Permission.AnyUser _, Permission.Filtered _, Permission.Partial _ ->
+              stranger != 401 && stranger != 403;
           case Permission.On on -> stranger != 401 || poor != 403;
           case Permission.RootOnly() -> stranger != 401 || poor != 403;
+          // Their outcome depends on the objects named; PermissionMatrixTest has those.
+          case Permission.Guarded _,
+              Permission.AnyOf _,
+              Permission.AllOf _,
+              Permission.IfGiven _,
+              Permission.NoToken _,
+              Permission.RootParameters _ ->
+              stranger != 401;
           case Permission.NodesOnly() -> stranger != 403 || poor != 403;
         };
     if (wrong) {

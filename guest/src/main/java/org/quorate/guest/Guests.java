@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.quorate.guest.config.VmConfig;
@@ -180,6 +181,17 @@ public final class Guests {
   /** The guest's configuration file. */
   public VmConfig config(VmId vmid) throws IOException {
     return at.config(vmid);
+  }
+
+  /** The configurations of the guests of all nodes. */
+  public Map<VmId, VmConfig> configsEverywhere() throws IOException {
+    Map<VmId, VmConfig> all = new TreeMap<>();
+    for (Map.Entry<VmId, NodeName> guest : everywhere().entrySet()) {
+      at.store()
+          .read(guest.getValue(), guest.getKey())
+          .ifPresent(one -> all.put(guest.getKey(), one));
+    }
+    return all;
   }
 
   /**

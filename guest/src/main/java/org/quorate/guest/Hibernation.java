@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.hotplug.qmp.RunningArrangement;
@@ -235,15 +234,7 @@ final class Hibernation {
 
   private static StorageId storage(VmConfig config) {
     return config
-        .get("vmstatestorage")
-        .map(StorageId::new)
-        .or(
-            () ->
-                Drive.in(config.values()).stream()
-                    .filter(drive -> !drive.cdrom())
-                    .flatMap(drive -> drive.volume().stream())
-                    .map(VolumeId::storage)
-                    .findFirst())
+        .stateStorage()
         .orElseThrow(
             () -> new InvalidInput("it is not known where to: name a storage with --statestorage"));
   }

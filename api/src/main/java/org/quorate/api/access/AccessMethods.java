@@ -126,7 +126,7 @@ public final class AccessMethods implements MethodSet {
             "/access/password",
             "Change a user's password.",
             PASSWORD,
-            Permission.anyUser(),
+            new UserRights(users).password(),
             this::changePassword));
   }
 
@@ -134,14 +134,9 @@ public final class AccessMethods implements MethodSet {
   private @Nullable Object changePassword(Call call) {
     UserId user = Custody.user(call.string("userid"));
     UserId caller = call.user();
-    if (caller.isToken()) {
-      throw new ApiException(403, "Permission check failed (an API token changes no passwords)");
-    }
+
     UserFile file = users.file();
-    if (!caller.equals(user)) {
-      call.require("/access/realm/" + user.realm(), "Realm.AllocateUser");
-      Custody.requireChange(call, file, user);
-    }
+
     var unused = Custody.known(file, user);
     if (!user.realm().equals(PveRealm.NAME)) {
       throw ApiException.parameter(

@@ -12,7 +12,6 @@ import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
-import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.files.FileReserve;
@@ -27,7 +26,6 @@ import org.quorate.model.UserId;
 
 /** {@code /access/acl}: who was given what, and {@code /access/permissions}: what follows. */
 public final class AclMethods implements MethodSet {
-  private static final String MODIFY = "Permissions.Modify";
 
   private final UserFiles users;
 
@@ -43,7 +41,7 @@ public final class AclMethods implements MethodSet {
             "/access/acl",
             "The permissions that the caller may change.",
             Parameters.none(),
-            Permission.anyUser(),
+            AclRights.LIST,
             this::list),
         new Method(
             Verb.PUT,
@@ -58,7 +56,7 @@ public final class AclMethods implements MethodSet {
                 .optional("propagate", Type.BOOLEAN, "Also on all below (default: 1)")
                 .optional("delete", Type.BOOLEAN, "Take them away")
                 .build(),
-            Permission.anyUser(),
+            new AclRights(users).change(),
             this::change),
         new Method(
             Verb.GET,
@@ -68,16 +66,14 @@ public final class AclMethods implements MethodSet {
                 .optional("userid", Type.text(3, 130), "Who; the caller without it")
                 .optional("path", Type.text(1, 512), "Only there")
                 .build(),
-            Permission.anyUser(),
+            AclRights.EFFECTIVE,
             this::permissions));
   }
 
   private Object list(Call call) {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (UserEntry.Acl acl : users.file().all(UserEntry.Acl.class)) {
-      if (!mayChange(call, acl.path())) {
-        continue;
-      }
+
       for (String holder : acl.holders()) {
         for (String role : acl.roles()) {
           Map<String, Object> row = new LinkedHashMap<>();
@@ -96,28 +92,19 @@ public final class AclMethods implements MethodSet {
     return rows;
   }
 
-  private static boolean mayChange(Call call, String path) {
-    return call.may(path, MODIFY) || mayPassOn(call, path);
-  }
-
-  /** Whoever made a guest or storage may let others at it, with what he holds himself. */
-  private static boolean mayPassOn(Call call, String path) {
-    return (path.matches("/vms/[0-9]+") && call.may(path, "VM.Allocate"))
-        || (path.matches("/storage/[^/]+") && call.may(path, "Datastore.Allocate"));
-  }
-
   private @Nullable Object change(Call call) {
     boolean delete = call.flag("delete", false);
     String path =
         delete ? AccessPath.normal(call.string("path")) : AccessPath.known(call.string("path"));
-    if (!mayChange(call, path)) {
-      call.require(path, MODIFY);
-    }
+
     users.edit(
         file -> {
           Set<String> roles = new LinkedHashSet<>(call.list("roles"));
           for (String role : roles) {
-            requireRole(call, file, path, role, delete);
+            if (!delete && !Roles.BUILT_IN.containsKey(role) && file.role(role).isEmpty()) {
+              throw ApiException.parameter(
+                  "roles", "role '" + Quoted.of(role) + "' does not exist");
+            }
           }
           UserEntry.Acl acl =
               new UserEntry.Acl(
@@ -129,31 +116,12 @@ public final class AclMethods implements MethodSet {
             return file.revoke(acl);
           }
           UserFile granted = file.grant(acl);
-          if (!call.may("/access", MODIFY)) {
+          if (!call.may("/access", "Permissions.Modify")) {
             FileReserve.require(UserFile.PATH, file.text(), granted.text());
           }
           return granted;
         });
     return null;
-  }
-
-  private static void requireRole(
-      Call call, UserFile file, String path, String role, boolean delete) {
-    Set<String> privileges = Roles.BUILT_IN.get(role);
-    if (privileges == null) {
-      privileges = file.role(role).map(UserEntry.Role::privileges).orElse(null);
-    }
-    if (privileges == null && !delete) {
-      throw ApiException.parameter("roles", "role '" + Quoted.of(role) + "' does not exist");
-    }
-    if (call.may(path, MODIFY)) {
-      return;
-    }
-    if (privileges == null || privileges.isEmpty()) {
-      call.require(path, MODIFY);
-    } else {
-      privileges.forEach(privilege -> call.require(path, privilege));
-    }
   }
 
   private static Set<String> holders(Call call, UserFile file, boolean delete) {
@@ -183,9 +151,7 @@ public final class AclMethods implements MethodSet {
 
   private Object permissions(Call call) {
     UserId who = call.optional("userid").map(UserId::parse).orElse(call.user());
-    if (!call.owns(who.toString())) {
-      call.require("/access", "Sys.Audit");
-    }
+
     Decision decision = users.decision();
     Map<String, Object> answer = new LinkedHashMap<>();
     if (call.optional("path").isPresent()) {

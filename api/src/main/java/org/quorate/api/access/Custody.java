@@ -2,14 +2,13 @@ package org.quorate.api.access;
 
 import java.util.Optional;
 import org.quorate.api.ApiException;
-import org.quorate.api.Call;
 import org.quorate.api.Type;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
 
-/** Who looks after which users: whoever holds the privilege on all groups, or on one of theirs. */
+/** Names and types that the methods of users, groups and roles share. */
 final class Custody {
   static final String GROUPS = "/access/groups";
   static final Type COMMENT = Type.text(4096);
@@ -45,26 +44,6 @@ final class Custody {
           parameter, "a user's name has no comma: lists of users are written with them");
     }
     return user;
-  }
-
-  static boolean may(Call call, UserFile file, UserId user, String... privileges) {
-    return call.may(GROUPS, privileges)
-        || file.groupsOf(user).stream()
-            .anyMatch(group -> call.may(GROUPS + "/" + group, privileges));
-  }
-
-  static void require(Call call, UserFile file, UserId user, String... privileges) {
-    if (!may(call, file, user, privileges)) {
-      call.require(GROUPS, privileges);
-    }
-  }
-
-  /** Whoever could change root@pam would be it. */
-  static void requireChange(Call call, UserFile file, UserId user) {
-    if (user.equals(UserId.ROOT) && !call.user().equals(UserId.ROOT)) {
-      throw new ApiException(403, "Permission check failed (only root@pam may change root@pam)");
-    }
-    require(call, file, user, "User.Modify");
   }
 
   /** root@pam is there without a line of its own. */

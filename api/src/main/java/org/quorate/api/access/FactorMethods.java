@@ -39,11 +39,13 @@ public final class FactorMethods implements MethodSet {
   private final UserFiles users;
   private final SecondFactors factors;
   private final Realms realms;
+  private final UserRights rights;
 
   public FactorMethods(UserFiles users, SecondFactors factors, Realms realms) {
     this.users = users;
     this.factors = factors;
     this.realms = realms;
+    this.rights = new UserRights(users);
   }
 
   @Override
@@ -53,9 +55,9 @@ public final class FactorMethods implements MethodSet {
             .optional("password", PASSWORD, "The caller's own; root@pam needs none")
             .build();
     return List.of(
-        get(ALL, "The second factors of the users whom the caller looks after.", this::list),
-        get(USER, "A user's second factors.", call -> rows(seen(call))),
-        get(ONE, "A second factor.", this::read),
+        get(ALL, "The users' second factors.", rights.visibleUsers(), this::list),
+        get(USER, "A user's second factors.", rights.read(), call -> rows(seen(call))),
+        get(ONE, "A second factor.", rights.read(), this::read),
         change(
             Verb.POST,
             USER,
@@ -94,44 +96,37 @@ public final class FactorMethods implements MethodSet {
             "/access/users/{userid}/tfa",
             "The kinds of second factors that a user has.",
             Parameters.builder().optional("multiple", Type.BOOLEAN, "Always taken as 1").build(),
-            Permission.anyUser(),
+            rights.read(),
             call ->
                 Map.of(
                     "types",
                     Factor.usable(seen(call)).stream().map(Factor::type).distinct().toList())),
-        change(
+        new Method(
             Verb.PUT,
             "/access/users/{userid}/unlock-tfa",
             "Let a user try again who gave too many wrong codes to this node.",
             Parameters.none(),
+            rights.administer(),
             call -> {
               UserId user = Custody.user(call.path("userid"));
-              Custody.requireChange(call, users.file(), user);
               return factors.unlock(user) ? 1 : 0;
             }));
   }
 
-  private static Method get(String path, String description, Handler handler) {
-    return new Method(
-        Verb.GET, path, description, Parameters.none(), Permission.anyUser(), handler);
+  private static Method get(
+      String path, String description, Permission permission, Handler handler) {
+    return new Method(Verb.GET, path, description, Parameters.none(), permission, handler);
   }
 
-  private static Method change(
+  private Method change(
       Verb verb, String path, String description, Parameters parameters, Handler handler) {
-    return new Method(verb, path, description, parameters, Permission.anyUser(), handler);
-  }
-
-  private boolean sees(Call call, UserId user) {
-    return call.user().equals(user)
-        || Custody.may(call, users.file(), user, "User.Modify", "Sys.Audit");
+    return new Method(verb, path, description, parameters, rights.factors(), handler);
   }
 
   /** The factors of the path's user. */
   private List<Factor> seen(Call call) {
     UserId user = Custody.user(call.path("userid"));
-    if (!sees(call, user)) {
-      Custody.require(call, users.file(), user, "User.Modify", "Sys.Audit");
-    }
+
     var unused = Custody.known(users.file(), user);
     return factors.of(user);
   }
@@ -143,16 +138,14 @@ public final class FactorMethods implements MethodSet {
         .forEach(
             (name, own) -> {
               UserId user = UserId.parse(name);
-              if (sees(call, user)) {
-                Map<String, Object> row = new LinkedHashMap<>();
-                row.put("userid", name);
-                row.put("entries", rows(own));
-                long until = factors.lockedUntil(user);
-                if (until > 0) {
-                  row.put("tfa-locked-until", until);
-                }
-                rows.add(row);
+              Map<String, Object> row = new LinkedHashMap<>();
+              row.put("userid", name);
+              row.put("entries", rows(own));
+              long until = factors.lockedUntil(user);
+              if (until > 0) {
+                row.put("tfa-locked-until", until);
               }
+              rows.add(row);
             });
     return rows;
   }
@@ -183,17 +176,11 @@ public final class FactorMethods implements MethodSet {
             () -> ApiException.failed("there is no second factor '" + Quoted.of(id) + "'"));
   }
 
-  /** The path's user, when the caller may change him and has shown who he is. */
+  /** The path's user, after the caller has confirmed the password. */
   private UserId changed(Call call) {
     UserId user = Custody.user(call.path("userid"));
     UserId caller = call.user();
-    if (caller.isToken()) {
-      throw new ApiException(
-          403, "Permission check failed (an API token changes no second factors)");
-    }
-    if (!caller.equals(user)) {
-      Custody.requireChange(call, users.file(), user);
-    }
+
     var unused = Custody.known(users.file(), user);
     if (!caller.equals(UserId.ROOT)
         && realms.wrong(caller, call.optional("password").orElse(""), call.client()) != null) {

@@ -38,7 +38,7 @@ public final class GroupMethods implements MethodSet {
             GROUPS,
             "The groups that the caller looks after.",
             Parameters.none(),
-            Permission.anyUser(),
+            Permission.rows(GROUPS + "/{groupid}", "User.Modify", "Sys.Audit", "Group.Allocate"),
             this::list),
         new Method(
             Verb.POST,
@@ -75,9 +75,6 @@ public final class GroupMethods implements MethodSet {
 
   private Object list(Call call) {
     return users.file().all(UserEntry.Group.class).stream()
-        .filter(
-            group ->
-                call.may(GROUPS + "/" + group.name(), "User.Modify", "Sys.Audit", "Group.Allocate"))
         .map(
             group -> {
               Map<String, Object> row = new LinkedHashMap<>();

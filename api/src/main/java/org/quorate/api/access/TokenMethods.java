@@ -10,7 +10,6 @@ import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
-import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.files.UserFiles;
@@ -57,13 +56,14 @@ public final class TokenMethods implements MethodSet {
         method(Verb.DELETE, TOKEN, "Delete an API token.", Parameters.none(), this::delete));
   }
 
-  private static Method method(
+  private Method method(
       Verb verb,
       String path,
       String description,
       Parameters parameters,
       org.quorate.api.Handler handler) {
-    return new Method(verb, path, description, parameters, Permission.anyUser(), handler);
+    return new Method(
+        verb, path, description, parameters, new UserRights(users).administerOrOwn(), handler);
   }
 
   private static Parameters.Builder properties() {
@@ -100,9 +100,7 @@ public final class TokenMethods implements MethodSet {
 
   private static UserId owner(Call call, UserFile file) {
     UserId user = Custody.user(call.path("userid"));
-    if (!call.user().equals(user)) {
-      Custody.requireChange(call, file, user);
-    }
+
     return Custody.known(file, user).id();
   }
 

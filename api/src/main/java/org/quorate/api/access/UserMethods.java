@@ -2,17 +2,14 @@ package org.quorate.api.access;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
-import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.directory.RealmFile;
@@ -39,6 +36,7 @@ public final class UserMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
+    UserRights rights = new UserRights(users);
     return List.of(
         new Method(
             Verb.GET,
@@ -48,7 +46,7 @@ public final class UserMethods implements MethodSet {
                 .optional("enabled", Type.BOOLEAN, "Only those that are enabled, or are not")
                 .optional("full", Type.BOOLEAN, "With groups and tokens")
                 .build(),
-            Permission.anyUser(),
+            rights.visibleUsers(),
             this::list),
         new Method(
             Verb.POST,
@@ -61,22 +59,22 @@ public final class UserMethods implements MethodSet {
                     Type.text(8, PveRealm.MAX_PASSWORD),
                     "For the realm pve; other realms keep their own")
                 .build(),
-            Permission.anyUser(),
+            rights.create(),
             this::create),
-        new Method(Verb.GET, USER, "A user.", Parameters.none(), Permission.anyUser(), this::read),
+        new Method(Verb.GET, USER, "A user.", Parameters.none(), rights.read(), this::read),
         new Method(
             Verb.PUT,
             USER,
             "Change a user.",
             properties().optional("append", Type.BOOLEAN, "Keep the groups the user is in").build(),
-            Permission.anyUser(),
+            rights.change(),
             this::change),
         new Method(
             Verb.DELETE,
             USER,
             "Delete a user with his tokens and all he was given.",
             Parameters.none(),
-            Permission.anyUser(),
+            rights.delete(),
             this::delete));
   }
 
@@ -100,11 +98,7 @@ public final class UserMethods implements MethodSet {
     }
     List<Map<String, Object>> rows = new ArrayList<>();
     for (UserEntry.User user : all) {
-      boolean seen =
-          user.id().equals(call.user().owner())
-              || Custody.may(call, file, user.id(), "User.Modify", "Sys.Audit");
-      if (seen
-          && call.optional("enabled").map(Flag::isOn).orElse(user.enabled()) == user.enabled()) {
+      if (call.optional("enabled").map(Flag::isOn).orElse(user.enabled()) == user.enabled()) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("userid", user.id().toString());
         row.putAll(row(user));
@@ -137,9 +131,7 @@ public final class UserMethods implements MethodSet {
   private Object read(Call call) {
     UserFile file = users.file();
     UserId id = Custody.user(call.path("userid"));
-    if (!id.equals(call.user())) {
-      Custody.require(call, file, id, "User.Modify", "Sys.Audit");
-    }
+
     Map<String, Object> row = row(Custody.known(file, id));
     row.put("groups", file.groupsOf(id));
     Map<String, Object> named = new LinkedHashMap<>();
@@ -152,11 +144,7 @@ public final class UserMethods implements MethodSet {
 
   private @Nullable Object create(Call call) {
     UserId id = Custody.user(call.string("userid"));
-    call.require("/access/realm/" + id.realm(), "Realm.AllocateUser");
-    requireGroups(call, call.list("groups"));
-    if (call.list("groups").isEmpty()) {
-      call.require(Custody.GROUPS, "User.Modify");
-    }
+
     boolean kept = id.realm().equals(PveRealm.NAME);
     boolean known = kept || id.realm().equals(UserId.ROOT.realm());
     if (!known
@@ -193,16 +181,12 @@ public final class UserMethods implements MethodSet {
     users.edit(
         file -> {
           UserEntry.User user = Custody.known(file, id);
-          Custody.requireChange(call, file, id);
+
           UserFile out = file.with(changed(call, user));
           if (call.optional("groups").isEmpty()) {
             return out;
           }
-          Set<String> touched = new LinkedHashSet<>(call.list("groups"));
-          if (!append) {
-            touched.addAll(file.groupsOf(id));
-          }
-          requireGroups(call, touched);
+
           return grouped(out, id, call.list("groups"), append);
         });
     return null;
@@ -220,10 +204,6 @@ public final class UserMethods implements MethodSet {
         call.optional("keys").map(Secret::of).orElse(user.keys()));
   }
 
-  private static void requireGroups(Call call, Iterable<String> groups) {
-    groups.forEach(group -> call.require(Custody.GROUPS + "/" + group, "User.Modify"));
-  }
-
   private static UserFile grouped(UserFile file, UserId id, List<String> groups, boolean append) {
     for (String name : groups) {
       if (file.group(name).isEmpty()) {
@@ -238,12 +218,10 @@ public final class UserMethods implements MethodSet {
     if (id.equals(UserId.ROOT)) {
       throw ApiException.failed("root@pam cannot be deleted");
     }
-    call.require("/access/realm/" + id.realm(), "Realm.AllocateUser");
 
     users.edit(
         file -> {
           var unused = Custody.known(file, id);
-          Custody.requireChange(call, file, id);
           return file.withoutUsers(List.of(id)).withoutHolders(file.holdersOf(List.of(id)));
         });
     RemovedUsers.revokeCredentials(users, List.of(id));

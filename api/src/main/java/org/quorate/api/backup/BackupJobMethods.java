@@ -52,7 +52,7 @@ public final class BackupJobMethods implements MethodSet {
             ALL,
             "Make a backup job.",
             options(Parameters.builder().optional("id", Type.text(100), "Its name")).build(),
-            MAY_CHANGE,
+            MAY_CHANGE.and(BackupRights.HOST_PATHS),
             this::create),
         new Method(
             Verb.GET, ONE, "A backup job.", Parameters.none(), MAY_LOOK, call -> row(job(call))),
@@ -62,7 +62,7 @@ public final class BackupJobMethods implements MethodSet {
             "Change a backup job.",
             options(Parameters.builder().optional("delete", Type.LIST, "Options to take away"))
                 .build(),
-            MAY_CHANGE,
+            MAY_CHANGE.and(BackupRights.HOST_PATHS),
             this::change),
         new Method(
             Verb.DELETE, ONE, "Remove a backup job.", Parameters.none(), MAY_CHANGE, this::delete),

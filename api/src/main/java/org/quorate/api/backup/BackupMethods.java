@@ -10,14 +10,14 @@ import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
-import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.GuestView;
+import org.quorate.api.storage.StorageRights;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
-import org.quorate.storage.BackupName;
+import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.node.Storages;
@@ -38,6 +38,7 @@ public final class BackupMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
+    BackupRights rights = new BackupRights(backups);
     return List.of(
         new Method(
             Verb.POST,
@@ -48,34 +49,32 @@ public final class BackupMethods implements MethodSet {
                         .optional("job-id", Type.text(100), "Whose run it is")
                         .notHere("a backup goes to a storage, and is copied from there", "stdout"))
                 .build(),
-            Permission.anyUser(),
+            rights.run(),
             this::save),
         new Method(
             Verb.GET,
             VZDUMP + "/defaults",
             "What holds unless vzdump is told otherwise.",
             Parameters.builder().optional("storage", Type.STORAGE, "Of this storage").build(),
-            Permission.anyUser(),
+            rights.defaults(),
             this::defaults),
         new Method(
             Verb.GET,
             VZDUMP + "/extractconfig",
             "The configuration that a backup holds.",
             Parameters.builder().required("volume", Type.text(512), "STORAGE:backup/NAME").build(),
-            Permission.anyUser(),
+            new StorageRights(storages).backup(call -> VolumeId.parse(call.string("volume"))),
             this::config));
   }
 
   private Object save(Call call) throws IOException {
     BackupWish wish = BackupWish.of(call.all(), backups.defaults());
-    call.require("/storage/" + wish.storage(), "Datastore.AllocateSpace");
+
     var usable = backups.target(wish);
     List<VmId> chosen = new ArrayList<>();
     if (call.optional("node").map(node.value()::equals).orElse(true)) {
       for (VmId vmid : backups.here(wish)) {
-        if (wish.guests().contains(vmid)) {
-          call.require("/vms/" + vmid, "VM.Backup");
-        }
+
         if (call.may("/vms/" + vmid, "VM.Backup")) {
           chosen.add(vmid);
         }
@@ -106,7 +105,7 @@ public final class BackupMethods implements MethodSet {
     row.put("notes-template", "{{guestname}}");
     if (call.optional("storage").isPresent()) {
       var storage = storages.definition(new org.quorate.model.StorageId(call.string("storage")));
-      call.require("/storage/" + storage.id(), "Datastore.Audit", "Datastore.AllocateSpace");
+
       storage.option("prune-backups").ifPresent(rules -> row.put("prune-backups", rules));
     }
     Map<String, String> configured = backups.defaults().options();
@@ -117,7 +116,7 @@ public final class BackupMethods implements MethodSet {
     }
     BackupWish wish = BackupWish.of(Map.of("all", "1"), backups.defaults());
     row.put("remove", wish.prune() ? 1 : 0);
-    if (configured.containsKey("bwlimit")) {
+    if (configured.containsKey("bwlimit") && call.may("/nodes/" + node, "Sys.Audit")) {
       row.put("bwlimit", Long.valueOf(configured.get("bwlimit")));
     }
     call.optional("storage").ifPresent(asked -> row.replace("storage", asked));
@@ -126,12 +125,10 @@ public final class BackupMethods implements MethodSet {
 
   private Object config(Call call) throws IOException {
     VolumeId volume = VolumeId.parse(call.string("volume"));
-    call.require("/storage/" + volume.storage(), "Datastore.AllocateSpace");
-    VmId vmid =
-        BackupName.parse(volume.name())
-            .map(BackupName::vmid)
-            .orElseThrow(() -> ApiException.parameter("volume", "It is not a guest's backup."));
-    call.require("/vms/" + vmid, "VM.Backup");
+
+    if (volume.content() != Content.BACKUP) {
+      throw ApiException.parameter("volume", "It is not a guest's backup.");
+    }
     return GuestView.text(call, FileText.of(BackupArchive.config(storages.path(volume))).text());
   }
 }

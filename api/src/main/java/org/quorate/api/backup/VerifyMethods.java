@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -13,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.storage.StorageRights;
 import org.quorate.guest.BackupVerification;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
@@ -37,11 +37,11 @@ public final class VerifyMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/nodes/{node}/storage/{storage}/quorate/verify-backup",
-            "Check a backup against its digests; also needs VM.Backup on its guest.",
+            "Check a backup against its digests.",
             Parameters.builder()
                 .required("volume", Type.text(512), "STORAGE:backup/NAME or backup/NAME")
                 .build(),
-            Permission.on("/storage/{storage}", "Datastore.AllocateSpace"),
+            new StorageRights(storages).backup(VerifyMethods::backup),
             this::volume),
         new Method(
             Verb.POST,
@@ -52,19 +52,19 @@ public final class VerifyMethods implements MethodSet {
             this::file));
   }
 
-  private Object volume(Call call) throws IOException {
+  private static VolumeId backup(Call call) {
     String prefix = call.path("storage") + ":";
     String given = call.string("volume");
     String name = given.startsWith(prefix) ? given.substring(prefix.length()) : given;
-    Optional<BackupName> backup =
-        name.startsWith("backup/") ? BackupName.parse(name) : Optional.empty();
-    VmId vmid =
-        backup
-            .map(BackupName::vmid)
-            .orElseThrow(
-                () -> ApiException.parameter("volume", "It is not a backup on this storage."));
-    call.require("/vms/" + vmid, "VM.Backup");
-    VolumeId volume = VolumeId.parse(prefix + name);
+    if (!name.startsWith("backup/") || BackupName.parse(name).isEmpty()) {
+      throw ApiException.parameter("volume", "It is not a backup on this storage.");
+    }
+    return VolumeId.parse(prefix + name);
+  }
+
+  private Object volume(Call call) throws IOException {
+    VolumeId volume = backup(call);
+    VmId vmid = BackupName.parse(volume.name()).orElseThrow().vmid();
     return start(call, vmid.toString(), volume.toString(), storages.path(volume));
   }
 

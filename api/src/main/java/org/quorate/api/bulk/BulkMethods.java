@@ -47,16 +47,19 @@ public final class BulkMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
+    BulkRights rights = new BulkRights(guests.guests()::local);
     return List.of(
         method(
             "startall",
             "Start the node's guests that have 'onboot', by their 'startup' order.",
             chosen().optional("force", Type.BOOLEAN, "Also those without 'onboot'"),
+            rights.power(),
             this::startAll),
         method(
             "stopall",
             "Shut the node's guests down, in the reverse of their 'startup' order.",
             withPatience(chosen()),
+            rights.power(),
             this::stopAll),
         method(
             "suspendall",
@@ -69,6 +72,7 @@ public final class BulkMethods implements MethodSet {
                     Type.STORAGE,
                     "Where to (default: each VM's vmstatestorage, else the storage of its first"
                         + " disk)"),
+            rights.suspend(true).and(BulkRights.stateStorages(guests.guests())),
             this::suspendAll),
         method(
             "migrateall",
@@ -80,6 +84,7 @@ public final class BulkMethods implements MethodSet {
                     "with-local-disks",
                     Type.BOOLEAN,
                     "Copy disks on local storages of running VMs too"),
+            rights.migrate(),
             this::moveAll));
   }
 
@@ -93,38 +98,25 @@ public final class BulkMethods implements MethodSet {
   }
 
   private static Method method(
-      String name, String description, Parameters.Builder parameters, Handler handler) {
+      String name,
+      String description,
+      Parameters.Builder parameters,
+      Permission permission,
+      Handler handler) {
     return new Method(
-        Verb.POST,
-        "/nodes/{node}/" + name,
-        description,
-        parameters.build(),
-        Permission.anyUser(),
-        handler);
-  }
-
-  /**
-   * Refuses unless the caller holds the privilege on each guest that is meant.
-   *
-   * @throws ApiException status 403
-   */
-  static void require(Call call, Selection selection, String privilege) {
-    if (selection.everything()) {
-      call.require("/", privilege);
-    }
-    selection.named().forEach(vmid -> call.require("/vms/" + vmid, privilege));
+        Verb.POST, "/nodes/{node}/" + name, description, parameters.build(), permission, handler);
   }
 
   private Object startAll(Call call) {
     Selection selection = selection(call, call.flag("force", false));
-    require(call, selection, "VM.PowerMgmt");
+
     guests.requireQuorum();
     return task(call, "startall", log -> guests.startAll(selection, () -> Duration.ZERO, log));
   }
 
   private Object stopAll(Call call) {
     Selection selection = selection(call, false);
-    require(call, selection, "VM.PowerMgmt");
+
     int seconds = call.integer("timeout", SHUTDOWN_SECONDS);
     boolean force = call.flag("force-stop", true);
     return task(call, "stopall", log -> guests.shutDownAll(selection, seconds, force, log));
@@ -132,16 +124,16 @@ public final class BulkMethods implements MethodSet {
 
   private Object suspendAll(Call call) {
     Selection selection = selection(call, false);
-    require(call, selection, "VM.PowerMgmt");
+
     boolean toDisk = call.flag("to-disk", true);
     Optional<StorageId> storage = call.optional("statestorage").map(StorageId::new);
-    storage.ifPresent(id -> call.require("/storage/" + id, "Datastore.AllocateSpace"));
+
     return task(call, "suspendall", log -> guests.suspendAll(selection, toDisk, storage, log));
   }
 
   private Object moveAll(Call call) {
     Selection chosen = selection(call, true);
-    require(call, chosen, "VM.Migrate");
+
     int workers = call.integer("maxworkers", chosen.workers());
     Selection selection = new Selection(chosen.named(), true, workers);
     Optional<NodeName> target = call.optional("target").map(NodeName::new);

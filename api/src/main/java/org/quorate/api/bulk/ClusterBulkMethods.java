@@ -17,6 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
+import org.quorate.api.Caller;
 import org.quorate.api.Handler;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -27,7 +28,6 @@ import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
-import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 
 /**
@@ -56,6 +56,7 @@ public final class ClusterBulkMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
+    BulkRights rights = new BulkRights(() -> places.get().keySet());
     return List.of(
         method(
             "start",
@@ -63,18 +64,14 @@ public final class ClusterBulkMethods implements MethodSet {
             chosen()
                 .optional(
                     "timeout", Type.integer(0, 86_400), "Has no effect: a start has its own limit"),
-            call -> task(call, "start", "startall", "VM.PowerMgmt", Map.of("force", "1"))),
+            rights.power(),
+            call -> task(call, "start", "startall", Map.of("force", "1"))),
         method(
             "shutdown",
             "Shut guests down on all nodes, each node's in the reverse of their 'startup' order.",
             BulkMethods.withPatience(chosen()),
-            call ->
-                task(
-                    call,
-                    "shutdown",
-                    "stopall",
-                    "VM.PowerMgmt",
-                    given(call, "force-stop", "timeout"))),
+            rights.power(),
+            call -> task(call, "shutdown", "stopall", given(call, "force-stop", "timeout"))),
         method(
             "suspend",
             "Stop the processors of guests on all nodes; with to-disk save their memory and end"
@@ -82,6 +79,7 @@ public final class ClusterBulkMethods implements MethodSet {
             chosen()
                 .optional("to-disk", Type.BOOLEAN, "The next start goes on where each was")
                 .optional("statestorage", Type.STORAGE, "Where to, with to-disk"),
+            rights.suspend(false),
             this::suspend),
         method(
             "migrate",
@@ -93,13 +91,9 @@ public final class ClusterBulkMethods implements MethodSet {
                     "with-local-disks",
                     Type.BOOLEAN,
                     "Copy disks on local storages of running VMs too"),
+            rights.migrate(),
             call ->
-                task(
-                    call,
-                    "migrate",
-                    "migrateall",
-                    "VM.Migrate",
-                    given(call, "target", "with-local-disks"))));
+                task(call, "migrate", "migrateall", given(call, "target", "with-local-disks"))));
   }
 
   private static Parameters.Builder chosen() {
@@ -113,18 +107,19 @@ public final class ClusterBulkMethods implements MethodSet {
   }
 
   private static Method method(
-      String name, String description, Parameters.Builder parameters, Handler handler) {
-    return new Method(
-        Verb.POST, PATH + name, description, parameters.build(), Permission.anyUser(), handler);
+      String name,
+      String description,
+      Parameters.Builder parameters,
+      Permission permission,
+      Handler handler) {
+    return new Method(Verb.POST, PATH + name, description, parameters.build(), permission, handler);
   }
 
   private Object suspend(Call call) throws IOException {
     Map<String, String> parameters = given(call, "statestorage");
     parameters.put("to-disk", call.flag("to-disk", false) ? "1" : "0");
-    call.optional("statestorage")
-        .map(StorageId::new)
-        .ifPresent(id -> call.require("/storage/" + id, "Datastore.AllocateSpace"));
-    return task(call, "suspend", "suspendall", "VM.PowerMgmt", parameters);
+
+    return task(call, "suspend", "suspendall", parameters);
   }
 
   private static Map<String, String> given(Call call, String... names) {
@@ -140,11 +135,10 @@ public final class ClusterBulkMethods implements MethodSet {
    *
    * @param action of {@link BulkMethods}
    */
-  private Object task(
-      Call call, String name, String action, String privilege, Map<String, String> parameters)
+  private Object task(Call call, String name, String action, Map<String, String> parameters)
       throws IOException {
     Selection selection = BulkMethods.selection(call, true);
-    BulkMethods.require(call, selection, privilege);
+
     SortedMap<VmId, NodeName> everywhere = places.get();
     Optional<VmId> unknown =
         selection.named().stream().filter(vmid -> !everywhere.containsKey(vmid)).findFirst();
@@ -167,19 +161,20 @@ public final class ClusterBulkMethods implements MethodSet {
           }
         });
     return call.tasks()
-        .start("bulk" + name, "", call.user(), log -> run(wishes, action, log))
+        .start("bulk" + name, "", call.user(), log -> run(call.onward(), wishes, action, log))
         .toString();
   }
 
   /** All nodes at once; an interrupt ends the work on each. */
-  private void run(SortedMap<NodeName, Map<String, String>> wishes, String action, TaskLog log)
+  private void run(
+      Caller caller, SortedMap<NodeName, Map<String, String>> wishes, String action, TaskLog log)
       throws InterruptedException, ExecutionException {
     List<Callable<Boolean>> works = new ArrayList<>();
     wishes.forEach(
         (node, wish) ->
             works.add(
                 () -> {
-                  new NodeWork(nodes, node, log).run(action, wish);
+                  new NodeWork(nodes, caller, node, log).run(action, wish);
                   return true;
                 }));
     try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {

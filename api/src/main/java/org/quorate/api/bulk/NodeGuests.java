@@ -53,6 +53,10 @@ public final class NodeGuests {
     this.datacenter = datacenter;
   }
 
+  Guests guests() {
+    return guests;
+  }
+
   /** Refuses a start that would have to wait for quorum. */
   void requireQuorum() {
     guests.requireQuorum();

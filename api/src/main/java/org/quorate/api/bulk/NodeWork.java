@@ -18,8 +18,10 @@ import org.quorate.model.NodeName;
  * grows.
  *
  * @param nodes asks the node that a request names, this one too
+ * @param caller who asked, so that the node applies its own rules to that user
  */
-record NodeWork(Function<Request, @Nullable Object> nodes, NodeName node, TaskLog log) {
+record NodeWork(
+    Function<Request, @Nullable Object> nodes, Caller caller, NodeName node, TaskLog log) {
   private static final Duration EVERY = Duration.ofMillis(500);
 
   /** A node that is silent for a minute may be gone; its task is not watched any longer. */
@@ -107,6 +109,6 @@ record NodeWork(Function<Request, @Nullable Object> nodes, NodeName node, TaskLo
   }
 
   private @Nullable Object ask(Verb verb, String path, Map<String, String> parameters) {
-    return nodes.apply(new Request(verb, "/nodes/" + node + path, parameters, Caller.LOCAL_ROOT));
+    return nodes.apply(new Request(verb, "/nodes/" + node + path, parameters, caller));
   }
 }

@@ -16,6 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class Answers {
   static final String NODE = "/nodes/{node}/ceph";
   static final Permission MAY_LOOK = Permission.anyOn("/", "Sys.Audit", "Datastore.Audit");
+  static final Permission MAY_AUDIT = Permission.on("/", "Sys.Audit");
   static final Permission MAY_CHANGE = Permission.on("/", "Sys.Modify");
 
   private Answers() {}
@@ -29,10 +30,18 @@ final class Answers {
     return new Method(Verb.GET, path, description, Parameters.none(), MAY_LOOK, handler);
   }
 
+  /** As {@link #get}, for what concerns the system more than its storage. */
+  static Method audit(String path, String description, Handler handler) {
+    return new Method(Verb.GET, path, description, Parameters.none(), MAY_AUDIT, handler);
+  }
+
   static Method index(String path, String... names) {
-    return get(
+    return new Method(
+        Verb.GET,
         path,
         "What there is under it.",
+        Parameters.none(),
+        Permission.anyUser(),
         call -> List.of(names).stream().map(name -> Map.of("name", name, "subdir", name)).toList());
   }
 

@@ -1,6 +1,5 @@
 package org.quorate.api.ceph;
 
-import static org.quorate.api.ceph.Answers.MAY_LOOK;
 import static org.quorate.api.ceph.Answers.NODE;
 import static org.quorate.api.ceph.Answers.get;
 import static org.quorate.api.ceph.Answers.plain;
@@ -55,7 +54,7 @@ final class CephConfigMethods {
                     Type.matching(SETTING + "([;, ]+" + SETTING + "){0,99}"),
                     "Which ones: global:osd_pool_default_size;mon:auth_allow_insecure_global_id")
                 .build(),
-            MAY_LOOK,
+            Answers.MAY_AUDIT,
             this::values),
         new Method(
             Verb.GET,

@@ -1,7 +1,6 @@
 package org.quorate.api.ceph;
 
 import static org.quorate.api.ceph.Answers.MAY_CHANGE;
-import static org.quorate.api.ceph.Answers.get;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ final class CephFlagMethods {
     Parameters.Builder all = Parameters.builder();
     FLAGS.forEach((flag, meaning) -> all.optional(flag, Type.BOOLEAN, meaning));
     return List.of(
-        get(PATH, "What Ceph is told to leave undone.", call -> flags()),
+        Answers.audit(PATH, "What Ceph is told to leave undone.", call -> flags()),
         new Method(
             Verb.PUT,
             PATH,
@@ -58,7 +57,7 @@ final class CephFlagMethods {
             all.build(),
             MAY_CHANGE,
             this::changed),
-        get(
+        Answers.audit(
             PATH + "/{flag}",
             "Whether a flag is set.",
             call -> set().contains(flag(call.path("flag"))) ? 1 : 0),

@@ -64,7 +64,7 @@ final class CephOsdMethods {
             Permission.rootOnly(),
             this::create));
     methods.add(Answers.index(ONE, "lv-info", "metadata"));
-    methods.add(get(ONE + "/metadata", "What Ceph knows of an OSD.", this::details));
+    methods.add(Answers.audit(ONE + "/metadata", "What Ceph knows of an OSD.", this::details));
     methods.add(
         new Method(
             Verb.GET,
@@ -73,7 +73,7 @@ final class CephOsdMethods {
             Parameters.builder()
                 .optional("type", Type.oneOf("block", "db", "wal"), "Its data, or what is beside")
                 .build(),
-            Answers.MAY_LOOK,
+            Answers.MAY_AUDIT,
             call -> new OsdVolumes(place).find(id(call), call.optional("type").orElse("block"))));
     methods.add(
         new Method(

@@ -63,14 +63,14 @@ final class DirectoryMethods implements MethodSet {
                 .required("device", LocalDiskMethods.DEVICE, "/dev/sdb")
                 .optional("filesystem", Type.oneOf("ext4", "xfs"), "ext4 by default")
                 .build(),
-            Permission.on("/", "Sys.Modify"),
+            DiskOptions.MAY_CREATE,
             this::create),
         new Method(
             Verb.DELETE,
             ALL + "/{name}",
             "Unmount such a disk. What is on it stays unless it is wiped.",
             DiskOptions.removing().build(),
-            Permission.on("/", "Sys.Modify"),
+            DiskOptions.MAY_REMOVE,
             this::delete));
   }
 

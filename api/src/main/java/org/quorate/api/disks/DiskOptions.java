@@ -1,11 +1,20 @@
 package org.quorate.api.disks;
 
 import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
 import org.quorate.api.Type;
 
 /** What may be said whenever disks become something, or stop being it. */
 final class DiskOptions {
+  static final Permission MAY_CREATE = withStorage("add_storage");
+  static final Permission MAY_REMOVE = withStorage("cleanup-config");
+
   private DiskOptions() {}
+
+  private static Permission withStorage(String parameter) {
+    return Permission.on("/", "Sys.Modify")
+        .and(Permission.on("/storage", "Datastore.Allocate").ifGiven(parameter));
+  }
 
   static Parameters.Builder creating() {
     return Parameters.builder()

@@ -16,7 +16,6 @@ import org.quorate.model.config.Section;
 /** The storages in storage.cfg that are made of one node's disks. */
 final class DiskStorages {
   private static final String NODES = "nodes";
-  private static final String MAY = "Datastore.Allocate";
 
   private final StorageFile file;
   private final NodeName node;
@@ -26,22 +25,14 @@ final class DiskStorages {
     this.node = node;
   }
 
-  /** Whether the caller wants one defined, and may. */
+  /** Whether the caller wants one defined. */
   static boolean isWanted(Call call) {
-    return isGiven(call, "add_storage");
+    return call.flag("add_storage", false);
   }
 
-  /** Whether the caller wants it forgotten, and may. */
+  /** Whether the caller wants it forgotten. */
   static boolean isUnwanted(Call call) {
-    return isGiven(call, "cleanup-config");
-  }
-
-  private static boolean isGiven(Call call, String flag) {
-    boolean given = call.flag(flag, false);
-    if (given) {
-      call.require("/storage", MAY);
-    }
-    return given;
+    return call.flag("cleanup-config", false);
   }
 
   /**

@@ -57,7 +57,7 @@ final class LocalDiskMethods implements MethodSet {
                     Type.oneOf("unused", "journal_disks"),
                     "Only those that nothing uses, or that have room for Ceph's journals")
                 .build(),
-            Permission.on("/nodes/{node}", "Sys.Audit"),
+            Permission.on("/nodes/{node}", "Sys.Audit").or(Permission.on("/", "Sys.Audit")),
             this::list),
         new Method(
             Verb.GET,

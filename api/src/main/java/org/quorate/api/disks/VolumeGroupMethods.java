@@ -37,7 +37,6 @@ final class VolumeGroupMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     Permission look = Permission.on("/", "Sys.Audit");
-    Permission change = Permission.on("/", "Sys.Modify");
     Parameters device =
         DiskOptions.creating().required("device", LocalDiskMethods.DEVICE, "/dev/sdb").build();
     return List.of(
@@ -53,14 +52,14 @@ final class VolumeGroupMethods implements MethodSet {
             GROUPS,
             "Make a volume group of an empty disk.",
             device,
-            change,
+            DiskOptions.MAY_CREATE,
             call -> create(call, false)),
         new Method(
             Verb.DELETE,
             GROUPS + "/{name}",
             "Remove a volume group that holds nothing.",
             DiskOptions.removing().build(),
-            change,
+            DiskOptions.MAY_REMOVE,
             this::deleteGroup),
         new Method(
             Verb.GET,
@@ -74,7 +73,7 @@ final class VolumeGroupMethods implements MethodSet {
             POOLS,
             "Make a volume group of an empty disk, and a thin pool of nearly all of it.",
             device,
-            change,
+            DiskOptions.MAY_CREATE,
             call -> create(call, true)),
         new Method(
             Verb.DELETE,
@@ -83,7 +82,7 @@ final class VolumeGroupMethods implements MethodSet {
             DiskOptions.removing()
                 .required("volume-group", GROUP, "The group that it is in")
                 .build(),
-            change,
+            DiskOptions.MAY_REMOVE,
             this::deletePool));
   }
 

@@ -72,14 +72,14 @@ final class ZfsMethods implements MethodSet {
                     Type.matching("(?:data|spares)=[0-9]{1,3}(?:,(?:data|spares)=[0-9]{1,3})?"),
                     "data=DISKS,spares=DISKS of a draid")
                 .build(),
-            Permission.on("/", "Sys.Modify"),
+            DiskOptions.MAY_CREATE,
             this::create),
         new Method(
             Verb.DELETE,
             ONE,
             "Destroy a ZFS pool that holds nothing.",
             DiskOptions.removing().build(),
-            Permission.on("/", "Sys.Modify"),
+            DiskOptions.MAY_REMOVE,
             this::delete));
   }
 

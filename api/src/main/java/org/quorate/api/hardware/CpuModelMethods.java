@@ -60,12 +60,8 @@ public final class CpuModelMethods implements MethodSet {
             ALL,
             "The CPU types that the cluster defines.",
             Parameters.none(),
-            Permission.anyUser(),
-            call ->
-                models(file.read()).stream()
-                    .filter(model -> call.may(ACCESS + "/" + model.id(), SEES))
-                    .map(CpuModelMethods::row)
-                    .toList()),
+            Permission.rows(ACCESS + "/{cputype}", SEES),
+            call -> models(file.read()).stream().map(CpuModelMethods::row).toList()),
         new Method(
             Verb.POST,
             ALL,

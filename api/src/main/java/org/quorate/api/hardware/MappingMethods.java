@@ -78,7 +78,7 @@ public final class MappingMethods implements MethodSet {
             Parameters.builder()
                 .optional(CHECKED, Type.NODE, "Also say what this node lacks of them")
                 .build(),
-            Permission.anyUser(),
+            Permission.rows(access + "/{id}", SEES),
             call -> list(kind, call)),
         new Method(
             Verb.POST,
@@ -143,10 +143,7 @@ public final class MappingMethods implements MethodSet {
       lacks.putAll(askedFor(kind, checked.get()));
     }
     for (Map.Entry<String, Entry> one : MappingFile.parse(text(kind)).entries().entrySet()) {
-      String access = "/mapping/" + kind.word() + "/" + one.getKey();
-      if (!call.may(access, SEES)) {
-        continue;
-      }
+
       Map<String, Object> row = row(one.getKey(), one.getValue());
       if (checked.isPresent()) {
         Object found =

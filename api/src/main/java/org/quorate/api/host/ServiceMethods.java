@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -58,6 +59,14 @@ public final class ServiceMethods implements MethodSet {
   public List<Method> methods() {
     List<Method> methods = new ArrayList<>();
     methods.add(get(ALL, "The services that a node of a cluster needs.", call -> list()));
+    methods.add(
+        get(
+            ONE,
+            "What there is under a service.",
+            call ->
+                Stream.of("reload", "restart", "start", "state", "stop")
+                    .map(name -> Map.of("name", name, "subdir", name))
+                    .toList()));
     methods.add(get(ONE + "/state", "A service's state.", call -> state(call)));
     for (String verb : List.of("start", "stop", "restart", "reload")) {
       methods.add(

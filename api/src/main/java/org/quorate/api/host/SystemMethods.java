@@ -69,7 +69,7 @@ public final class SystemMethods implements MethodSet {
             NODE + "/hosts",
             "A node's /etc/hosts.",
             Parameters.none(),
-            audit,
+            Permission.on("/", "Sys.Audit"),
             c -> hosts()),
         new Method(
             Verb.POST,

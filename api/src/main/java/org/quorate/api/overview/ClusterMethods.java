@@ -59,7 +59,8 @@ public final class ClusterMethods implements MethodSet {
             Parameters.builder()
                 .optional("type", Type.oneOf("vm", "storage", "node", "sdn"), "Only these")
                 .build(),
-            Permission.anyUser(),
+            Permission.partial(
+                "guests with VM.Audit, storages with Datastore.Audit or Datastore.AllocateSpace, pools with Pool.Audit, and a node's usage with Sys.Audit"),
             this::resources),
         get(
             "/cluster/log",
@@ -67,7 +68,7 @@ public final class ClusterMethods implements MethodSet {
             Parameters.builder()
                 .optional("max", Type.integer(1, 1000), "At most so many entries")
                 .build(),
-            Permission.anyUser(),
+            Permission.partial("the caller's entries, or all with Sys.Syslog on /"),
             call ->
                 cluster.log(call.integer("max", DEFAULT_LOG_ENTRIES)).stream()
                     .filter(entry -> Visible.entry(call, entry))
@@ -77,7 +78,7 @@ public final class ClusterMethods implements MethodSet {
             "/cluster/tasks",
             "The recent tasks of all nodes.",
             Parameters.none(),
-            Permission.anyUser(),
+            Permission.partial("the caller's tasks, and all of the nodes with Sys.Audit"),
             this::tasks),
         get(
             "/cluster/nextid",
@@ -91,7 +92,7 @@ public final class ClusterMethods implements MethodSet {
             "/nodes",
             "The cluster's nodes.",
             Parameters.none(),
-            Permission.anyUser(),
+            Permission.partial("a node's usage with Sys.Audit on it"),
             call -> Visible.nodes(call, resources.nodeRows())));
   }
 

@@ -13,7 +13,6 @@ import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
-import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.files.UserFiles;
@@ -31,7 +30,6 @@ import org.quorate.model.VmId;
 public final class PoolMethods implements MethodSet {
   private static final String POOLS = "/pools";
   private static final String POOL = POOLS + "/{poolid}";
-  private static final Permission MAY_CHANGE = Permission.on("/pool/{poolid}", "Pool.Allocate");
 
   /** Up to three levels, as paths of permissions have them. */
   private static final Type NAME =
@@ -63,7 +61,7 @@ public final class PoolMethods implements MethodSet {
                 .optional("type", members, "Only members of this kind")
                 .requires("type", "poolid")
                 .build(),
-            Permission.anyUser(),
+            PoolRights.LIST,
             this::list),
         new Method(
             Verb.POST,
@@ -73,30 +71,42 @@ public final class PoolMethods implements MethodSet {
                 .required("poolid", NAME, "Its name; a/b for one in another")
                 .optional("comment", COMMENT, "What it is for")
                 .build(),
-            MAY_CHANGE,
+            PoolRights.ALLOCATE,
             this::create),
-        new Method(Verb.PUT, POOLS, "Change a pool.", changes(true), MAY_CHANGE, this::change),
+        new Method(
+            Verb.PUT,
+            POOLS,
+            "Change a pool.",
+            changes(true),
+            new PoolRights(users).change(),
+            this::change),
         new Method(
             Verb.DELETE,
             POOLS,
             "Delete an empty pool.",
             Parameters.builder().required("poolid", NAME, "Which").build(),
-            MAY_CHANGE,
+            PoolRights.ALLOCATE,
             this::delete),
         new Method(
             Verb.GET,
             POOL,
             "A pool and its members.",
             Parameters.builder().optional("type", members, "Only members of this kind").build(),
-            Permission.on("/pool/{poolid}", "Pool.Audit"),
+            PoolRights.READ,
             call -> whole(call, pool(users.file(), name(call)))),
-        new Method(Verb.PUT, POOL, "Change a pool.", changes(false), MAY_CHANGE, this::change),
+        new Method(
+            Verb.PUT,
+            POOL,
+            "Change a pool.",
+            changes(false),
+            new PoolRights(users).change(),
+            this::change),
         new Method(
             Verb.DELETE,
             POOL,
             "Delete an empty pool.",
             Parameters.none(),
-            MAY_CHANGE,
+            PoolRights.ALLOCATE,
             this::delete));
   }
 
@@ -129,13 +139,10 @@ public final class PoolMethods implements MethodSet {
     UserFile file = users.file();
     if (call.optional("poolid").isPresent()) {
       String name = name(call);
-      call.require("/pool/" + name, "Pool.Audit");
+
       return List.of(whole(call, pool(file, name)));
     }
-    return file.all(UserEntry.Pool.class).stream()
-        .filter(pool -> call.may("/pool/" + pool.name(), "Pool.Audit"))
-        .map(PoolMethods::row)
-        .toList();
+    return file.all(UserEntry.Pool.class).stream().map(PoolMethods::row).toList();
   }
 
   private static Map<String, Object> row(UserEntry.Pool pool) {
@@ -186,10 +193,7 @@ public final class PoolMethods implements MethodSet {
     List<String> guests = call.list("vms").stream().map(id -> VmId.parse(id).toString()).toList();
     List<String> storages =
         call.list("storage").stream().map(id -> new StorageId(id).value()).toList();
-    // Who puts something into a pool gives it to all who hold the pool.
-    guests.forEach(id -> call.require("/vms/" + id, "Permissions.Modify", "VM.Allocate"));
-    storages.forEach(
-        id -> call.require("/storage/" + id, "Permissions.Modify", "Datastore.Allocate"));
+
     boolean out = call.flag("delete", false);
     users.edit(
         file -> {
@@ -223,7 +227,7 @@ public final class PoolMethods implements MethodSet {
                 + other.name()
                 + "': allow-move=1 takes it from there");
       }
-      call.require("/pool/" + other.name(), "Pool.Allocate");
+
       left = left.with(new UserEntry.Pool(other.name(), other.comment(), kept, other.storages()));
     }
     return left;
@@ -254,7 +258,12 @@ public final class PoolMethods implements MethodSet {
           if (parent || !pool.guests().isEmpty() || !pool.storages().isEmpty()) {
             throw ApiException.failed("pool '" + name + "' is not empty");
           }
-          return file.without(pool);
+          // A later pool of this name must not inherit these permissions.
+          UserFile left = file.without(pool);
+          for (UserEntry.Acl acl : file.all(UserEntry.Acl.class)) {
+            left = acl.path().equals("/pool/" + name) ? left.without(acl) : left;
+          }
+          return left;
         });
     return null;
   }

@@ -100,7 +100,9 @@ final class AgentCommands {
               AGENT + "/" + command.name(),
               "Have the guest agent do " + command.name() + ".",
               Parameters.none(),
-              may(command.privilege(), ALL),
+              command.name().equals("fsfreeze-status")
+                  ? may(AUDIT, FILE_SYSTEMS, ALL)
+                  : may(command.privilege(), ALL),
               call -> result(call, "guest-" + command.name(), Map.of())));
     }
     methods.addAll(programs());

@@ -50,6 +50,8 @@ public final class CapabilityMethods implements MethodSet {
     FLAGS.put("hv-evmcs", "Makes Hyper-V inside the guest faster, on Intel");
   }
 
+  private static final String[] MAPPING = {"Mapping.Audit", "Mapping.Use", "Mapping.Modify"};
+
   private final HostCommands host;
   private final Tree tree;
 
@@ -66,22 +68,37 @@ public final class CapabilityMethods implements MethodSet {
             .optional("accel", Type.oneOf("kvm", "tcg"), "How the guest runs (default: kvm)")
             .build();
     return List.of(
-        method(PATH + "cpu", "The CPU types that guests can have.", architecture, this::types),
+        method(
+            PATH + "cpu",
+            "The CPU types that guests can have.",
+            architecture,
+            Permission.filtered(
+                "custom models with Sys.Audit on /nodes, or a Mapping privilege on /mapping/cpu/NAME",
+                CapabilityMethods::isVisible),
+            this::types),
         method(
             PATH + "cpu-flags",
             "CPU flags that guests may change.",
             both,
+            Permission.anyUser(),
             CapabilityMethods::flags),
-        method(PATH + "machines", "The boards that guests can have.", architecture, this::boards),
+        method(
+            PATH + "machines",
+            "The boards that guests can have.",
+            architecture,
+            Permission.anyUser(),
+            this::boards),
         method(
             PATH + "migration",
             "What a live migration takes along besides memory and disks.",
             Parameters.none(),
+            Permission.on("/nodes/{node}", "Sys.Audit"),
             call -> Map.of("has-dbus-vmstate", 0)),
         method(
             "/cluster/qemu/cpu-flags",
             "CPU flags that guests may change.",
             both,
+            Permission.on("/nodes", "Sys.Audit").or(Permission.anyOn("/mapping/cpu", MAPPING)),
             CapabilityMethods::flags));
   }
 
@@ -91,8 +108,19 @@ public final class CapabilityMethods implements MethodSet {
   }
 
   private static Method method(
-      String path, String description, Parameters parameters, Handler handler) {
-    return new Method(Verb.GET, path, description, parameters, Permission.anyUser(), handler);
+      String path,
+      String description,
+      Parameters parameters,
+      Permission permission,
+      Handler handler) {
+    return new Method(Verb.GET, path, description, parameters, permission, handler);
+  }
+
+  private static boolean isVisible(Call call, Map<?, ?> type) {
+    String name = String.valueOf(type.get("name"));
+    return !name.startsWith("custom-")
+        || call.may("/nodes", "Sys.Audit")
+        || call.may("/mapping/cpu/" + name.substring("custom-".length()), MAPPING);
   }
 
   private static boolean isForeign(Call call) {

@@ -57,7 +57,7 @@ final class CloneMethods implements MethodSet {
                 .optional(
                     "full", Type.BOOLEAN, "Copy the disks of a template too; other VMs' always are")
                 .build(),
-            Permission.on("/vms/{vmid}", "VM.Clone"),
+            new CreationRights(guests, pools).copy(),
             this::copy),
         new Method(
             Verb.POST,
@@ -82,19 +82,19 @@ final class CloneMethods implements MethodSet {
             call.optional("target").map(NodeName::new).filter(node -> !node.equals(call.node())));
     wish.target().ifPresent(this::requireMember);
     requireWhole(call, vmid);
-    call.require("/vms/" + wish.vmid(), "VM.Allocate");
+
     Set<StorageId> storages = new HashSet<>();
     for (Drive drive : Drive.in(guests.config(vmid).values())) {
       Optional<StorageId> storage = wish.storage().or(() -> drive.volume().map(VolumeId::storage));
       if (storage.isPresent() && !drive.cdrom()) {
-        call.require("/storage/" + storage.get(), "Datastore.AllocateSpace");
+
         storages.add(storage.get());
         drive.volume().map(VolumeId::storage).ifPresent(storages::add);
       }
     }
     guests.clones().check(vmid, wish);
     long bytesPerSecond = speed.of(call, "clone", storages);
-    Optional<String> pool = pools.wanted(call);
+    NewInPool.Placement pool = pools.wanted(call, wish.vmid());
     return call.tasks()
         .start(
             "qmclone",
@@ -102,7 +102,7 @@ final class CloneMethods implements MethodSet {
             call.user(),
             log -> {
               guests.clones().limited(bytesPerSecond).clone(vmid, wish, new TaskProgress(log));
-              pools.put(wish.vmid(), pool, log);
+              pools.put(pool, log);
             })
         .toString();
   }

@@ -46,6 +46,7 @@ final class DiskMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
+    GuestRights rights = new GuestRights(guests);
     return List.of(
         new Method(
             Verb.POST,
@@ -62,7 +63,7 @@ final class DiskMethods implements MethodSet {
                 .optional("target-disk", Type.matching(ANY_DISK), "Its option there; as here")
                 .optional("target-digest", Type.text(40), "As digest, of that VM")
                 .build(),
-            Permission.on("/vms/{vmid}", "VM.Config.Disk"),
+            rights.moveDisk(),
             this::move),
         new Method(
             Verb.PUT,
@@ -77,7 +78,7 @@ final class DiskMethods implements MethodSet {
                 .optional("digest", Type.text(40), "Refuse unless the configuration has this one")
                 .optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only")
                 .build(),
-            Permission.on("/vms/{vmid}", "VM.Config.Disk"),
+            rights.drives("disk").and(GuestRights.SKIPLOCK),
             this::resize),
         new Method(
             Verb.PUT,
@@ -87,7 +88,7 @@ final class DiskMethods implements MethodSet {
                 .required("idlist", Type.LIST, "Their options, as unused0")
                 .optional("force", Type.BOOLEAN, "Free them; else they stay as unused")
                 .build(),
-            Permission.on("/vms/{vmid}", "VM.Config.Disk"),
+            rights.drives("idlist"),
             this::unlink),
         new Method(
             Verb.POST,
@@ -145,7 +146,7 @@ final class DiskMethods implements MethodSet {
     Optional<DiskFormat> format = call.optional("format").map(DiskFormat::parse);
     boolean delete = call.flag("delete", false);
     Optional<String> digest = call.optional("digest");
-    call.require("/storage/" + storage, "Datastore.AllocateSpace");
+
     Set<StorageId> storages = new HashSet<>(Set.of(storage));
     Drive.in(guests.config(vmid).values()).stream()
         .filter(drive -> drive.key().equals(disk))
@@ -172,7 +173,7 @@ final class DiskMethods implements MethodSet {
             other, "A disk that is given to another VM stays on its storage: leave it out.");
       }
     }
-    call.require("/vms/" + taker, "VM.Config.Disk");
+
     guests.config(taker);
     String disk = call.string("disk");
     var from = new Reassignment.Place(call.vmid(), disk, call.optional("digest"));

@@ -24,13 +24,8 @@ record FirstRun(boolean start, boolean managed) {
         .optional(MANAGED, Type.BOOLEAN, "Put it under HA management when it is made");
   }
 
-  /** Refuses who may not change what HA looks after. */
   static FirstRun of(Call call) {
-    boolean managed = call.flag(MANAGED, false);
-    if (managed) {
-      call.require("/", "Sys.Console");
-    }
-    return new FirstRun(call.flag("start", false), managed);
+    return new FirstRun(call.flag("start", false), call.flag(MANAGED, false));
   }
 
   void begin(Guests guests, HaRequests ha, VmId vmid, TaskLog log)

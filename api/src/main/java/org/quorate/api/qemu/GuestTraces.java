@@ -1,9 +1,11 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.quorate.api.FileLock;
 import org.quorate.api.TaskLog;
+import org.quorate.api.rights.VmidClaims;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.VmId;
 
@@ -41,14 +43,15 @@ public final class GuestTraces {
     if (purge) {
       remove(vmid, JOBS, log);
     }
-    String firewall = "firewall/" + vmid + ".fw";
-    try {
-      if (tree.exists(firewall)) {
-        tree.remove(firewall);
-        log.line("removed " + firewall);
+    for (String file : List.of("firewall/" + vmid + ".fw", VmidClaims.path(vmid))) {
+      try {
+        if (tree.exists(file)) {
+          tree.remove(file);
+          log.line("removed " + file);
+        }
+      } catch (IOException resists) {
+        log.warn(file + " was left: " + resists.getMessage());
       }
-    } catch (IOException resists) {
-      log.warn(firewall + " was left: " + resists.getMessage());
     }
   }
 

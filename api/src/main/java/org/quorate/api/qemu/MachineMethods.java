@@ -49,7 +49,7 @@ final class MachineMethods {
                     "Where to, with todisk (default: the option vmstatestorage, else the storage of"
                         + " the first disk)")
                 .build(),
-            Permission.on("/vms/{vmid}", "VM.PowerMgmt"),
+            new GuestRights(guests).suspend(),
             this::suspend),
         new Method(
             Verb.POST,
@@ -59,7 +59,7 @@ final class MachineMethods {
                 .optional("skiplock", Type.BOOLEAN, LOCK)
                 .optional("nocheck", Type.BOOLEAN, "Has no effect")
                 .build(),
-            Permission.on("/vms/{vmid}", "VM.PowerMgmt"),
+            Permission.on("/vms/{vmid}", "VM.PowerMgmt").and(GuestRights.SKIPLOCK),
             this::resume),
         new Method(
             Verb.PUT,
@@ -69,7 +69,7 @@ final class MachineMethods {
                 .required("key", Type.text(1, 100), "QEMU's names of them: ctrl-alt-delete")
                 .optional("skiplock", Type.BOOLEAN, LOCK)
                 .build(),
-            Permission.on("/vms/{vmid}", "VM.Console"),
+            Permission.on("/vms/{vmid}", "VM.Console").and(GuestRights.SKIPLOCK),
             this::press),
         new Method(
             Verb.POST,
@@ -78,7 +78,7 @@ final class MachineMethods {
             Parameters.builder()
                 .required("command", Type.text(1, 4096), "The line: info status")
                 .build(),
-            Permission.rootOnly(),
+            MonitorRights.RULE,
             call -> guests.machines().monitor(call.vmid(), call.string("command"))),
         new Method(
             Verb.POST,
@@ -142,7 +142,7 @@ final class MachineMethods {
       return pause(call, "qmpause", true);
     }
     Optional<StorageId> storage = call.optional("statestorage").map(StorageId::new);
-    storage.ifPresent(id -> call.require("/storage/" + id, "Datastore.AllocateSpace"));
+
     requireRunning(call);
     return call.tasks()
         .start(

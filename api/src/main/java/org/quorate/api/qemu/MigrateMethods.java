@@ -30,7 +30,6 @@ import org.quorate.guest.migration.nodes.Network;
 import org.quorate.guest.qemu.CpuBaseline;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
-import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 
 /**
@@ -126,7 +125,12 @@ final class MigrateMethods {
                 .optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only")
                 .optional("ha", Type.BOOLEAN, "The call comes from the HA manager; root@pam only")
                 .build(),
-            MAY,
+            MAY.and(
+                Permission.rootParameters("skiplock", "ha"),
+                GuestRights.targetStorages(),
+                Permission.guarded(
+                    "`migration_type=insecure`: root@pam, unless datacenter.cfg sets it",
+                    this::requireMayChoose)),
             this::migrate));
   }
 
@@ -146,10 +150,7 @@ final class MigrateMethods {
     NodeName target = new NodeName(call.string("target"));
     boolean ignoreLock = QemuMethods.ignoreLock(call);
     boolean fromHa = call.flag("ha", false);
-    if (fromHa && !call.user().equals(UserId.ROOT)) {
-      throw ApiException.parameter("ha", "Only root may use this option.");
-    }
-    requireMayChoose(call);
+
     VmConfig config = guests.config(vmid);
     boolean forHa = !fromHa && ha.steered(QemuMethods.service(vmid));
     boolean running = guests.running(vmid);
@@ -190,7 +191,7 @@ final class MigrateMethods {
    */
   private void requireMayChoose(Call call) {
     boolean insecure = call.optional(TYPE).filter("insecure"::equals).isPresent();
-    if (insecure && !call.user().equals(UserId.ROOT) && !Terms.isInsecure(datacenter.get())) {
+    if (insecure && !Terms.isInsecure(datacenter.get())) {
       throw ApiException.parameter(
           TYPE,
           "Only root may send the memory without encryption: set 'migration: type=insecure' in"

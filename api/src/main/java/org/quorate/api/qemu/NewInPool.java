@@ -1,5 +1,7 @@
 package org.quorate.api.qemu;
 
+import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,6 +13,7 @@ import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
+import org.quorate.api.rights.VmidClaims;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
@@ -31,16 +34,40 @@ final class NewInPool {
     return to.optional(POOL, Type.text(1, 128), "The pool that it belongs to");
   }
 
-  /** Refuses before anything is made when the pool is missing, or not the caller's to fill. */
-  Optional<String> wanted(Call call) throws java.io.IOException {
+  /**
+   * Where a guest goes.
+   *
+   * @param isNew false if it replaces a guest
+   * @param claim when its VMID was taken with a pool's privileges alone; see {@link VmidClaims}
+   */
+  record Placement(VmId vmid, Optional<String> pool, boolean isNew, Optional<Long> claim) {}
+
+  /** For a new guest. Refuses a pool that does not exist, before anything is made. */
+  Placement wanted(Call call, VmId vmid) throws IOException {
+    return wanted(call, vmid, true);
+  }
+
+  /** As {@link #wanted(Call, VmId)}, also for a guest that replaces one. */
+  Placement wanted(Call call, VmId vmid, boolean isNew) throws IOException {
     Optional<String> name = call.optional(POOL);
-    if (name.isPresent()) {
-      call.require("/pool/" + name.get(), "Pool.Allocate");
-      if (find(UserFile.parse(tree.read(UserFile.PATH).orElse("")), name.get()).isEmpty()) {
-        throw ApiException.parameter(POOL, "no such pool '" + Quoted.of(name.get()) + "'");
-      }
+    if (name.isPresent() && find(users(), name.get()).isEmpty()) {
+      throw ApiException.parameter(POOL, "no such pool '" + Quoted.of(name.get()) + "'");
     }
-    return name;
+    boolean claims = !call.may("/vms/" + vmid, "VM.Allocate", "VM.Backup");
+    return new Placement(
+        vmid, name, isNew, claims ? Optional.of(Instant.now().getEpochSecond()) : Optional.empty());
+  }
+
+  UserFile users() throws IOException {
+    return UserFile.parse(tree.read(UserFile.PATH).orElse(""));
+  }
+
+  /** The pool that the VMID is a member of. */
+  static Optional<String> poolOf(UserFile file, VmId vmid) {
+    return file.all(UserEntry.Pool.class).stream()
+        .filter(pool -> pool.guests().contains(vmid.toString()))
+        .map(UserEntry.Pool::name)
+        .findFirst();
   }
 
   private static Optional<UserEntry.Pool> find(UserFile file, String name) {
@@ -50,7 +77,12 @@ final class NewInPool {
   }
 
   /** Puts the guest there. It is made, so a pool that is gone meanwhile is only named. */
-  void put(VmId vmid, Optional<String> wanted, TaskLog log) {
+  void put(Placement placement, TaskLog log) throws IOException {
+    VmId vmid = placement.vmid();
+    Optional<String> wanted = placement.pool();
+    if (placement.isNew()) {
+      VmidClaims.write(tree, vmid, placement.claim());
+    }
     if (wanted.isEmpty()) {
       return;
     }
@@ -58,7 +90,7 @@ final class NewInPool {
       lock.edit(
           UserFile.PATH,
           () -> {
-            UserFile file = UserFile.parse(tree.read(UserFile.PATH).orElse(""));
+            UserFile file = users();
             UserEntry.Pool pool =
                 find(file, wanted.get()).orElseThrow(() -> ApiException.failed("the pool is gone"));
             // One that replaces another guest may have its place in another pool.

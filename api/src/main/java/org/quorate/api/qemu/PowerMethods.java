@@ -18,7 +18,6 @@ import org.quorate.guest.Guests;
 import org.quorate.guest.OnceOnly;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.ServiceId;
-import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 
 /**
@@ -32,6 +31,7 @@ final class PowerMethods {
       "nodes tell each other by other means that a VM comes: use 'migrate'";
   private static final String KEPT =
       "Taken for the sake of clients that send it: a VM's volumes stay active";
+  private static final Permission POWER = Permission.on(GuestRights.VM, "VM.PowerMgmt");
   private static final String MACHINE = "machine";
   private static final String FORCE_CPU = "force-cpu";
   private static final String TIMEOUT = "timeout";
@@ -75,6 +75,9 @@ final class PowerMethods {
                     "stateuri",
                     "targetstorage",
                     "with-conntrack-state"),
+            POWER.and(
+                Permission.rootParameters("skiplock", "ha", FORCE_CPU, "recovered"),
+                Permission.on(GuestRights.VM, "VM.Config.HWType").ifGiven(MACHINE)),
             this::start),
         power(
             "stop",
@@ -89,6 +92,7 @@ final class PowerMethods {
                         + " that waits")
                 .optional("keepActive", Type.BOOLEAN, KEPT)
                 .notHere(BETWEEN_NODES, "migratedfrom"),
+            POWER.and(Permission.rootParameters("skiplock", "ha")),
             this::stop),
         power(
             "shutdown",
@@ -97,16 +101,19 @@ final class PowerMethods {
                 .optional("timeout", SECONDS, "How many seconds to wait")
                 .optional("forceStop", Type.BOOLEAN, "Stop it when the time is up")
                 .optional("keepActive", Type.BOOLEAN, KEPT),
+            POWER.and(Permission.rootParameters("skiplock", "ha")),
             this::shutdown),
         power(
             "reboot",
             "Shut the VM down and start it again.",
             Parameters.builder().optional("timeout", SECONDS, "How many seconds to wait"),
+            POWER,
             this::reboot),
         power(
             "reset",
             "Press the VM's reset button.",
             Parameters.builder().optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only"),
+            POWER.and(GuestRights.SKIPLOCK),
             this::reset));
   }
 
@@ -117,26 +124,30 @@ final class PowerMethods {
   }
 
   private static Method power(
-      String name, String description, Parameters.Builder parameters, Handler handler) {
+      String name,
+      String description,
+      Parameters.Builder parameters,
+      Permission permission,
+      Handler handler) {
     return new Method(
         Verb.POST,
         QemuMethods.GUEST + "/status/" + name,
         description,
         parameters.build(),
-        Permission.on("/vms/{vmid}", "VM.PowerMgmt"),
+        permission,
         handler);
   }
 
   private Object start(Call call) throws IOException {
     VmId vmid = call.vmid();
     boolean ignoreLock = QemuMethods.ignoreLock(call);
-    boolean fromHa = fromHa(call);
+    boolean fromHa = call.flag("ha", false);
     boolean recovered = call.flag("recovered", false);
     if (recovered && !fromHa) {
       throw ApiException.parameter("recovered", "Only the HA manager may use this option.");
     }
     guests.config(vmid);
-    OnceOnly once = onceOnly(call);
+    OnceOnly once = new OnceOnly(call.optional(MACHINE), call.optional(FORCE_CPU));
     if (forHa(vmid, fromHa)) {
       if (!once.equals(OnceOnly.NOTHING)) {
         throw ApiException.failed(
@@ -170,21 +181,10 @@ final class PowerMethods {
         });
   }
 
-  /** What runs for this time is what its user could set for good. */
-  private static OnceOnly onceOnly(Call call) {
-    if (call.optional(MACHINE).isPresent()) {
-      call.require("/vms/" + call.vmid(), "VM.Config.HWType");
-    }
-    if (call.optional(FORCE_CPU).isPresent() && !call.user().equals(UserId.ROOT)) {
-      throw ApiException.parameter(FORCE_CPU, "Only root may use this option.");
-    }
-    return new OnceOnly(call.optional(MACHINE), call.optional(FORCE_CPU));
-  }
-
   private Object stop(Call call) throws IOException {
     VmId vmid = call.vmid();
     boolean ignoreLock = QemuMethods.ignoreLock(call);
-    boolean fromHa = fromHa(call);
+    boolean fromHa = call.flag("ha", false);
     if (!fromHa) {
       guests.requireHere(vmid);
     }
@@ -200,7 +200,7 @@ final class PowerMethods {
     VmId vmid = call.vmid();
     boolean ignoreLock = QemuMethods.ignoreLock(call);
     boolean force = call.flag("forceStop", false);
-    boolean fromHa = fromHa(call);
+    boolean fromHa = call.flag("ha", false);
     if (!fromHa) {
       guests.requireHere(vmid);
     }
@@ -239,14 +239,6 @@ final class PowerMethods {
 
   private static Optional<Duration> patience(Call call) {
     return Optional.of(Duration.ofSeconds(call.integer(TIMEOUT, 0))).filter(Duration::isPositive);
-  }
-
-  private static boolean fromHa(Call call) {
-    boolean fromHa = call.flag("ha", false);
-    if (fromHa && !call.user().equals(UserId.ROOT)) {
-      throw ApiException.parameter("ha", "Only root may use this option.");
-    }
-    return fromHa;
   }
 
   private boolean forHa(VmId vmid, boolean fromHa) throws IOException {

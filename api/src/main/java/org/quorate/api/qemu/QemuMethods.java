@@ -31,7 +31,6 @@ import org.quorate.guest.config.Pending;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
-import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 
 /** Making, changing and looking at guests; {@link PowerMethods} has their power switches. */
@@ -42,19 +41,6 @@ public final class QemuMethods implements MethodSet {
   private static final int MAX_DELAY_SECONDS = 30;
   private static final String WITHOUT_EFFECT =
       "Taken for the sake of clients that send it: images are read where they lie";
-
-  /** Any of these lets a user change a configuration. */
-  private static final Permission MAY_CHANGE =
-      Permission.anyOn(
-          "/vms/{vmid}",
-          "VM.Config.Disk",
-          "VM.Config.CDROM",
-          "VM.Config.CPU",
-          "VM.Config.Memory",
-          "VM.Config.Network",
-          "VM.Config.HWType",
-          "VM.Config.Options",
-          "VM.Config.Cloudinit");
 
   private static final Permission MAY_LOOK = Permission.on("/vms/{vmid}", "VM.Audit");
   private static final Permission MAY_ALLOCATE = Permission.on("/vms/{vmid}", "VM.Allocate");
@@ -118,7 +104,7 @@ public final class QemuMethods implements MethodSet {
             Parameters.builder()
                 .optional("full", Type.BOOLEAN, "Ask QEMU for the full status of running VMs")
                 .build(),
-            Permission.anyUser(),
+            Permission.rows(GuestRights.VM, "VM.Audit"),
             this::list),
         new Method(
             Verb.GET,
@@ -206,14 +192,14 @@ public final class QemuMethods implements MethodSet {
                         .requires("storage", "archive")
                         .requires("unique", "archive"))
                 .build(),
-            MAY_ALLOCATE,
+            new CreationRights(guests, traces.pools()).create(),
             this::create),
         new Method(
             Verb.PUT,
             CONFIG,
             "Change the VM's configuration and wait until it is done.",
             change().build(),
-            MAY_CHANGE,
+            new GuestRights(guests).change(),
             this::changeNow),
         new Method(
             Verb.POST,
@@ -226,7 +212,7 @@ public final class QemuMethods implements MethodSet {
                     "Wait so many seconds for the task, and answer nothing if it is done by then")
                 .optional("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
                 .build(),
-            MAY_CHANGE,
+            new GuestRights(guests).change(),
             this::changeInTask),
         new Method(
             Verb.DELETE,
@@ -243,7 +229,7 @@ public final class QemuMethods implements MethodSet {
                     Type.BOOLEAN,
                     "Also take the VM out of HA, and out of jobs of backup and replication")
                 .build(),
-            MAY_ALLOCATE,
+            MAY_ALLOCATE.and(GuestRights.SKIPLOCK),
             this::destroy));
   }
 
@@ -262,13 +248,9 @@ public final class QemuMethods implements MethodSet {
     return new ServiceId("vm", vmid.toString());
   }
 
-  /** The {@code skiplock} of a call, which only root@pam may give. */
+  /** The {@code skiplock} of a call. Methods that take it have {@link GuestRights#SKIPLOCK}. */
   static boolean ignoreLock(Call call) {
-    boolean ignore = call.flag("skiplock", false);
-    if (ignore && !call.user().equals(UserId.ROOT)) {
-      throw ApiException.parameter("skiplock", "Only root may use this option.");
-    }
-    return ignore;
+    return call.flag("skiplock", false);
   }
 
   private static List<Map<String, Object>> directory(String... names) {
@@ -282,20 +264,14 @@ public final class QemuMethods implements MethodSet {
   private Object list(Call call) throws IOException, InterruptedException {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (GuestStatus guest : guests.list()) {
-      if (!call.may("/vms/" + guest.vmid(), "VM.Audit")) {
-        continue;
-      }
-      boolean ask = call.flag("full", false) && guest.run().isPresent();
+      // Only a visible guest is worth a question to its QEMU.
+      boolean ask =
+          call.flag("full", false)
+              && guest.run().isPresent()
+              && call.may("/vms/" + guest.vmid(), "VM.Audit");
       rows.add(GuestRows.row(ask ? guests.status(guest.vmid()) : guest));
     }
-    guests
-        .misplaced()
-        .forEach(
-            (vmid, owner) -> {
-              if (call.may("/vms/" + vmid, "VM.Audit")) {
-                rows.add(GuestRows.misplaced(vmid, owner));
-              }
-            });
+    guests.misplaced().forEach((vmid, owner) -> rows.add(GuestRows.misplaced(vmid, owner)));
     return rows;
   }
 
@@ -356,10 +332,10 @@ public final class QemuMethods implements MethodSet {
     }
     VmId vmid = call.vmid();
     Map<String, String> options = GuestOptions.given(call);
-    OptionRights.check(call, VmConfig.empty());
+
     guests.checkCreate(vmid, options);
     FirstRun first = FirstRun.of(call);
-    Optional<String> pool = traces.pools().wanted(call);
+    NewInPool.Placement pool = traces.pools().wanted(call, vmid);
     return call.tasks()
         .start(
             "qmcreate",
@@ -367,7 +343,7 @@ public final class QemuMethods implements MethodSet {
             call.user(),
             log -> {
               guests.create(vmid, options, new TaskProgress(log));
-              traces.pools().put(vmid, pool, log);
+              traces.pools().put(pool, log);
               first.begin(guests, ha, vmid, log);
             })
         .toString();
@@ -375,7 +351,7 @@ public final class QemuMethods implements MethodSet {
 
   private @Nullable Object changeNow(Call call) throws IOException, InterruptedException {
     ConfigChange wanted = wanted(call);
-    OptionRights.check(call, guests.config(call.vmid()));
+
     guests.set(call.vmid(), wanted, Progress.SILENT);
     return null;
   }
@@ -383,7 +359,7 @@ public final class QemuMethods implements MethodSet {
   private @Nullable Object changeInTask(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     ConfigChange wanted = wanted(call);
-    OptionRights.check(call, guests.config(vmid));
+
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     String task =
         call.tasks()

@@ -13,9 +13,7 @@ import org.quorate.guest.Restores;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.StorageId;
-import org.quorate.model.UserId;
 import org.quorate.model.VmId;
-import org.quorate.storage.BackupName;
 import org.quorate.storage.VolumeId;
 
 /** Making a guest from its backup, as an order to create one. */
@@ -31,18 +29,16 @@ record RestoreCall(Guests guests, HaRequests ha, NewInPool pools, CopySpeed spee
     Restores.Wish wish =
         new Restores.Wish(
             call.optional("storage").map(StorageId::new),
-            call.flag("force", false),
+            call.flag("force", false) && CreationRights.mayReplace(call, vmid),
             call.flag("unique", false));
     VmConfig saved = guests.restores().config(archive);
-    OptionRights.checkRestored(call, saved);
+
     Set<StorageId> storages = storages(saved, wish);
-    for (StorageId storage : storages) {
-      call.require("/storage/" + storage, "Datastore.AllocateSpace");
-    }
+
     guests.restores().check(archive, vmid, wish);
     long bytesPerSecond = speed.of(call, "restore", storages);
     FirstRun first = FirstRun.of(call);
-    Optional<String> pool = pools.wanted(call);
+    NewInPool.Placement pool = pools.wanted(call, vmid, !guests.everywhere().containsKey(vmid));
     return call.tasks()
         .start(
             "qmrestore",
@@ -53,7 +49,7 @@ record RestoreCall(Guests guests, HaRequests ha, NewInPool pools, CopySpeed spee
                   .restores()
                   .limited(bytesPerSecond)
                   .restore(archive, vmid, wish, new TaskProgress(log));
-              pools.put(vmid, pool, log);
+              pools.put(pool, log);
               first.begin(guests, ha, vmid, log);
             })
         .toString();
@@ -70,23 +66,8 @@ record RestoreCall(Guests guests, HaRequests ha, NewInPool pools, CopySpeed spee
     return storages;
   }
 
-  /** A file of the host is root@pam's to name; others have the backups of their guests. */
   private Path archive(Call call) throws IOException {
     String text = call.string("archive");
-    if (text.startsWith("/")) {
-      if (!call.user().equals(UserId.ROOT)) {
-        throw ApiException.parameter("archive", "Only root can pass arbitrary filesystem paths.");
-      }
-      return Path.of(text);
-    }
-    VolumeId volume = VolumeId.parse(text);
-    boolean own =
-        BackupName.parse(volume.name())
-            .filter(name -> call.may("/vms/" + name.vmid(), "VM.Backup"))
-            .isPresent();
-    if (!own || !volume.name().startsWith("backup/")) {
-      call.require("/storage/" + volume.storage(), "Datastore.Allocate");
-    }
-    return guests.restores().file(volume);
+    return text.startsWith("/") ? Path.of(text) : guests.restores().file(VolumeId.parse(text));
   }
 }

@@ -91,7 +91,7 @@ final class SnapshotMethods implements MethodSet {
             SNAPSHOT + "/rollback",
             "Put the VM back to a snapshot; with its memory, it runs on from there.",
             Parameters.builder().optional("start", Type.BOOLEAN, "Start it afterwards").build(),
-            Permission.anyOn("/vms/{vmid}", "VM.Snapshot", "VM.Snapshot.Rollback"),
+            new GuestRights(guests).rollback(),
             this::rollback));
   }
 

@@ -15,7 +15,6 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.config.Section;
-import org.quorate.model.replication.ReplicationJob;
 
 /** {@code /nodes/{node}/replication}: how the jobs of a node's guests are doing. */
 public final class NodeReplicationMethods implements MethodSet {
@@ -37,12 +36,14 @@ public final class NodeReplicationMethods implements MethodSet {
             ALL,
             "How the replication of this node's guests is doing.",
             Parameters.builder().optional("guest", Type.VMID, "Only this guest's"),
+            ReplicationRights.LIST,
             this::list),
         method(
             Verb.GET,
             ONE + "/status",
             "How a replication job is doing.",
             Parameters.builder(),
+            ReplicationRights.READ,
             this::status),
         method(
             Verb.GET,
@@ -51,29 +52,36 @@ public final class NodeReplicationMethods implements MethodSet {
             Parameters.builder()
                 .optional("start", Type.integer(0, Integer.MAX_VALUE), "The first line, from 0")
                 .optional("limit", Type.integer(0, Integer.MAX_VALUE), "So many lines; 0: all"),
+            ReplicationRights.LOG,
             this::log),
         method(
             Verb.POST,
             ONE + "/schedule_now",
             "Run a replication job as soon as possible.",
             Parameters.builder(),
+            ReplicationRights.CHANGE,
             this::scheduleNow));
   }
 
   private static Method method(
-      Verb verb, String path, String what, Parameters.Builder parameters, Handler handler) {
-    return new Method(verb, path, what, parameters.build(), Permission.anyUser(), handler);
+      Verb verb,
+      String path,
+      String what,
+      Parameters.Builder parameters,
+      Permission permission,
+      Handler handler) {
+    return new Method(verb, path, what, parameters.build(), permission, handler);
   }
 
   private Object list(Call call) throws IOException {
-    List<Section> visible = new ArrayList<>();
+    List<Section> asked = new ArrayList<>();
     for (Section job : jobs.here()) {
       boolean wanted = call.optional("guest").map(id -> job.id().startsWith(id + "-")).orElse(true);
-      if (wanted && ReplicationMethods.mayLook(call, job.id())) {
-        visible.add(job);
+      if (wanted && job.id().matches("[0-9]+-[0-9]+")) {
+        asked.add(job);
       }
     }
-    return jobs.statuses(visible).stream().map(jobs::row).toList();
+    return jobs.statuses(asked).stream().map(jobs::row).toList();
   }
 
   private Section job(Call call) throws IOException {
@@ -88,22 +96,20 @@ public final class NodeReplicationMethods implements MethodSet {
   }
 
   private Object status(Call call) throws IOException {
-    call.require("/vms/" + ReplicationJob.guest(call.path("id")), "VM.Audit");
+
     return jobs.row(jobs.statuses(List.of(job(call))).getFirst());
   }
 
   private Object log(Call call) throws IOException {
     String id = call.path("id");
-    if (!call.may("/vms/" + ReplicationJob.guest(id), "VM.Audit")) {
-      call.require("/nodes/" + call.node(), "Sys.Audit");
-    }
+
     List<String> lines = jobs.log(id);
     int limit = call.integer("limit", DEFAULT_LINES);
     return Page.ofLines(lines, call.integer("start", 0), limit == 0 ? lines.size() : limit);
   }
 
   private @Nullable Object scheduleNow(Call call) throws IOException {
-    call.require("/vms/" + ReplicationJob.guest(call.path("id")), "VM.Replicate");
+
     jobs.scheduleNow(job(call));
     return null;
   }

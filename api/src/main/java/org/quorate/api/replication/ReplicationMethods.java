@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
+import org.quorate.api.Handler;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
@@ -50,7 +51,12 @@ public final class ReplicationMethods implements MethodSet {
   public List<Method> methods() {
     return List.of(
         method(
-            Verb.GET, ALL, "The replication jobs.", Parameters.builder(), call -> list(call, file)),
+            Verb.GET,
+            ALL,
+            "The replication jobs.",
+            Parameters.builder(),
+            ReplicationRights.LIST,
+            call -> list(file)),
         method(
             Verb.POST,
             ALL,
@@ -61,8 +67,15 @@ public final class ReplicationMethods implements MethodSet {
                     .required("type", Type.oneOf(ReplicationJob.TYPE), "Within the cluster")
                     .required("target", Type.NODE, "The node that gets them")
                     .optional(REMOVE, Type.oneOf("local", "full"), "End the job again")),
+            ReplicationRights.CHANGE,
             this::create),
-        method(Verb.GET, ONE, "A replication job.", Parameters.builder(), this::read),
+        method(
+            Verb.GET,
+            ONE,
+            "A replication job.",
+            Parameters.builder(),
+            ReplicationRights.READ,
+            this::read),
         method(
             Verb.PUT,
             ONE,
@@ -72,6 +85,7 @@ public final class ReplicationMethods implements MethodSet {
                     .optional("delete", Type.LIST, "Options to take away")
                     .optional("digest", Type.text(64), "Only if the file is still this one")
                     .optional(REMOVE, Type.oneOf("local", "full"), "End the job")),
+            ReplicationRights.CHANGE,
             this::change),
         method(
             Verb.DELETE,
@@ -80,6 +94,7 @@ public final class ReplicationMethods implements MethodSet {
             Parameters.builder()
                 .optional("keep", Type.BOOLEAN, "Keep the copies")
                 .optional("force", Type.BOOLEAN, "Forget the job at once, copies stay"),
+            ReplicationRights.CHANGE,
             this::delete));
   }
 
@@ -88,8 +103,9 @@ public final class ReplicationMethods implements MethodSet {
       String path,
       String description,
       Parameters.Builder parameters,
-      org.quorate.api.Handler handler) {
-    return new Method(verb, path, description, parameters.build(), Permission.anyUser(), handler);
+      Permission permission,
+      Handler handler) {
+    return new Method(verb, path, description, parameters.build(), permission, handler);
   }
 
   private static Parameters.Builder options(Parameters.Builder to) {
@@ -100,20 +116,11 @@ public final class ReplicationMethods implements MethodSet {
         .optional(SOURCE, Type.NODE, "The guest's node; kept up to date by itself");
   }
 
-  private static void require(Call call, String id, String privilege) {
-    call.require("/vms/" + ReplicationJob.guest(id), privilege);
-  }
-
-  private static Object list(Call call, SectionFile file) throws IOException {
+  private static Object list(SectionFile file) throws IOException {
     return file.read().sections().stream()
-        .filter(job -> job.type().equals(ReplicationJob.TYPE) && mayLook(call, job.id()))
+        .filter(job -> job.type().equals(ReplicationJob.TYPE) && job.id().matches("[0-9]+-[0-9]+"))
         .map(ReplicationMethods::row)
         .toList();
-  }
-
-  static boolean mayLook(Call call, String id) {
-    return id.matches("[0-9]+-[0-9]+")
-        && call.may("/vms/" + id.replaceFirst("-.*", ""), "VM.Audit");
   }
 
   /** A job as clients read it, also one that cannot be used as it stands in the file. */
@@ -140,7 +147,7 @@ public final class ReplicationMethods implements MethodSet {
 
   private Object read(Call call) throws IOException {
     String id = call.path("id");
-    require(call, id, "VM.Audit");
+
     Map<String, Object> row = row(job(file.read(), id));
     row.put("digest", file.digest());
     return row;
@@ -155,7 +162,7 @@ public final class ReplicationMethods implements MethodSet {
 
   private @Nullable Object create(Call call) throws IOException {
     String id = call.string("id");
-    require(call, id, "VM.Replicate");
+
     VmId guest = ReplicationJob.guest(id);
     NodeName node =
         places.of(guest).orElseThrow(() -> ApiException.failed("VM " + guest + " does not exist"));
@@ -217,7 +224,7 @@ public final class ReplicationMethods implements MethodSet {
 
   private @Nullable Object change(Call call) {
     String id = call.path("id");
-    require(call, id, "VM.Replicate");
+
     file.edit(
         call.optional("digest"),
         config -> {
@@ -230,7 +237,7 @@ public final class ReplicationMethods implements MethodSet {
 
   private @Nullable Object delete(Call call) {
     String id = call.path("id");
-    require(call, id, "VM.Replicate");
+
     file.edit(
         Optional.empty(),
         config -> {

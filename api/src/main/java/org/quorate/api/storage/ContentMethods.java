@@ -44,6 +44,7 @@ final class ContentMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
+    StorageRights rights = new StorageRights(storages);
     return List.of(
         new Method(
             Verb.GET,
@@ -53,7 +54,7 @@ final class ContentMethods implements MethodSet {
                 .optional("content", Type.text(20), "Only of this kind")
                 .optional("vmid", Type.VMID, "Only this guest's")
                 .build(),
-            StorageMethods.MAY_LOOK,
+            StorageMethods.MAY_LOOK.and(StorageRights.VISIBLE_VOLUMES),
             this::list),
         new Method(
             Verb.POST,
@@ -74,7 +75,7 @@ final class ContentMethods implements MethodSet {
             VOLUME,
             "A volume: its path, size and format.",
             Parameters.none(),
-            Permission.anyUser(),
+            rights.view(ContentMethods::volume),
             this::read),
         new Method(
             Verb.PUT,
@@ -84,7 +85,7 @@ final class ContentMethods implements MethodSet {
                 .optional("notes", Type.text(16_384), "What is written down")
                 .optional("protected", Type.BOOLEAN, "Whether it must not be removed")
                 .build(),
-            Permission.anyUser(),
+            rights.backup(ContentMethods::volume),
             this::change),
         new Method(
             Verb.DELETE,
@@ -94,7 +95,7 @@ final class ContentMethods implements MethodSet {
                 .optional("delay", Type.integer(1, 30), "Wait so many seconds for the task")
                 .optional("force", Type.BOOLEAN, "Also a stale copy of another node's local disk")
                 .build(),
-            Permission.anyUser(),
+            rights.removal(ContentMethods::volume),
             this::delete),
         new Method(
             Verb.POST,
@@ -223,26 +224,9 @@ final class ContentMethods implements MethodSet {
     return volume;
   }
 
-  /** A guest's disk is its owner's to see, everything else belongs to the storage. */
-  static void requireMayRead(Call call, VolumeId volume) {
-    Optional<VmId> owner =
-        volume.owner().or(() -> BackupName.parse(volume.name()).map(BackupName::vmid));
-    boolean own =
-        owner
-            .map(
-                vmid ->
-                    call.may(
-                        "/vms/" + vmid,
-                        volume.owner().isPresent() ? "VM.Config.Disk" : "VM.Backup"))
-            .orElse(false);
-    if (!own) {
-      call.require("/storage/" + volume.storage(), "Datastore.Audit", "Datastore.AllocateSpace");
-    }
-  }
-
   private Object read(Call call) throws IOException {
     VolumeId volume = volume(call);
-    requireMayRead(call, volume);
+
     Optional<Content> content = DirectoryLayout.content(volume);
     Map<String, Object> row =
         content.isPresent()
@@ -258,8 +242,7 @@ final class ContentMethods implements MethodSet {
 
   private @Nullable Object change(Call call) throws IOException {
     VolumeId volume = volume(call);
-    requireMayRead(call, volume);
-    call.require("/storage/" + volume.storage(), "Datastore.Allocate", "Datastore.AllocateSpace");
+
     if (call.optional("notes").isPresent()) {
       storages.files(volume.storage()).note(volume, call.string("notes"));
     }
@@ -278,14 +261,7 @@ final class ContentMethods implements MethodSet {
 
   private Object delete(Call call) throws IOException {
     VolumeId volume = volume(call);
-    Optional<BackupName> backup = BackupName.parse(volume.name());
-    boolean ownBackup =
-        backup.isPresent()
-            && call.may("/storage/" + volume.storage(), "Datastore.AllocateSpace")
-            && call.may("/vms/" + backup.get().vmid(), "VM.Backup");
-    if (!ownBackup) {
-      call.require("/storage/" + volume.storage(), "Datastore.Allocate");
-    }
+
     boolean file = DirectoryLayout.content(volume).isPresent();
     if (!file && !storages.definition(volume.storage()).holdsVolumes()) {
       storages.requireImages(volume.storage());

@@ -69,7 +69,7 @@ final class DefinitionMethods implements MethodSet {
             ALL,
             "The storages that are defined.",
             Parameters.builder().optional("type", Type.text(20), "Only of this type").build(),
-            Permission.anyUser(),
+            Permission.rows("/storage/{storage}", "Datastore.Audit", "Datastore.AllocateSpace"),
             this::list),
         new Method(
             Verb.POST,
@@ -114,7 +114,6 @@ final class DefinitionMethods implements MethodSet {
     String digest = file.digest();
     return storages.config().storages().stream()
         .filter(one -> call.optional("type").map(one.type()::equals).orElse(true))
-        .filter(one -> call.may(ALL + "/" + one.id(), "Datastore.Audit", "Datastore.AllocateSpace"))
         .map(one -> row(call, one, digest))
         .toList();
   }

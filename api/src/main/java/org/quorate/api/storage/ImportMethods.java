@@ -62,7 +62,8 @@ public final class ImportMethods implements MethodSet {
             Parameters.builder()
                 .required("volume", Type.text(250), "import/NAME.ovf or .ova on that storage")
                 .build(),
-            Permission.anyUser(),
+            new StorageRights(storages)
+                .importSource(call -> ContentMethods.volume(call, call.string("volume"))),
             this::metadata));
   }
 
@@ -139,7 +140,7 @@ public final class ImportMethods implements MethodSet {
 
   private Object metadata(Call call) throws IOException, InterruptedException {
     VolumeId volume = ContentMethods.volume(call, call.string("volume"));
-    ContentMethods.requireMayRead(call, volume);
+
     if (!volume.name().matches("import/.+\\.ov[fa]")) {
       throw ApiException.parameter(
           "volume", "It is no OVF descriptor, as import/web.ovf would be.");

@@ -12,9 +12,9 @@ import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
-import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.rights.VolumeRights;
 import org.quorate.model.StorageId;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
@@ -50,14 +50,14 @@ final class PruneMethods implements MethodSet {
             PRUNE,
             "Which backups would stay.",
             which,
-            StorageMethods.MAY_LOOK,
+            StorageMethods.MAY_LOOK.and(StorageRights.VISIBLE_VOLUMES),
             this::marks),
         new Method(
             Verb.DELETE,
             PRUNE,
             "Remove the backups that need not stay.",
             which,
-            Permission.anyUser(),
+            StorageRights.PRUNE,
             this::prune));
   }
 
@@ -86,9 +86,14 @@ final class PruneMethods implements MethodSet {
     Optional<String> vmid = call.optional("vmid");
     DirectoryFiles files = storages.files(new StorageId(call.path("storage")));
     files.requireContent(Content.BACKUP);
-    return retention.marks(
-        files.list(Content.BACKUP).stream().filter(file -> isAsked(file, type, vmid)).toList(),
-        LocalDateTime.now());
+    List<StoredFile> backups = new ArrayList<>();
+    for (StoredFile file : files.list(Content.BACKUP)) {
+      if (isAsked(file, type, vmid)
+          && VolumeRights.may(call, file.id(), new VolumeRights.Use.Backup(file::changedSeconds))) {
+        backups.add(file);
+      }
+    }
+    return retention.marks(backups, LocalDateTime.now());
   }
 
   private static boolean isAsked(StoredFile file, Optional<String> type, Optional<String> vmid) {
@@ -117,13 +122,7 @@ final class PruneMethods implements MethodSet {
 
   private Object prune(Call call) throws IOException {
     StorageId storage = new StorageId(call.path("storage"));
-    boolean own =
-        call.optional("vmid").isPresent()
-            && call.may("/storage/" + storage, "Datastore.AllocateSpace")
-            && call.may("/vms/" + call.string("vmid"), "VM.Backup");
-    if (!own) {
-      call.require("/storage/" + storage, "Datastore.Allocate");
-    }
+
     Map<StoredFile, String> marks = marked(call);
     return call.tasks()
         .start(

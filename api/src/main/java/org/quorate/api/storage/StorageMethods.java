@@ -63,7 +63,7 @@ public final class StorageMethods implements MethodSet {
             "/nodes/{node}/storage",
             "The storages of a node and how full they are.",
             FILTER,
-            Permission.anyUser(),
+            Permission.rows("/storage/{storage}", MAY_SEE),
             this::list));
     methods.add(
         new Method(
@@ -115,6 +115,7 @@ public final class StorageMethods implements MethodSet {
   private Object list(Call call) throws IOException {
     List<String> kinds = call.list("content");
     return usable().stream()
+        // Asking a storage for its usage takes time, so those that are not shown are skipped.
         .filter(storage -> call.may("/storage/" + storage.id(), MAY_SEE))
         .filter(storage -> kinds.isEmpty() || kinds.stream().anyMatch(storage.content()::contains))
         .filter(storage -> !call.flag("enabled", false) || !storage.disabled())

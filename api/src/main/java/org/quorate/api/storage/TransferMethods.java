@@ -67,7 +67,8 @@ final class TransferMethods implements MethodSet {
                         .optional("compression", Type.oneOf("gz"), "Unpack it on the way")
                         .optional("verify-certificates", Type.BOOLEAN, "0 trusts whoever answers"))
                 .build(),
-            Permission.on("/storage/{storage}", "Datastore.AllocateTemplate"),
+            Permission.on("/storage/{storage}", "Datastore.AllocateTemplate")
+                .and(StorageRights.FETCH),
             this::download),
         new Method(
             Verb.GET,
@@ -77,7 +78,7 @@ final class TransferMethods implements MethodSet {
                 .required("url", Type.text(2048), "Where it is")
                 .optional("verify-certificates", Type.BOOLEAN, "0 trusts whoever answers")
                 .build(),
-            Permission.anyUser(),
+            StorageRights.FETCH,
             this::metadata));
   }
 
@@ -152,14 +153,8 @@ final class TransferMethods implements MethodSet {
     }
   }
 
-  private static void requireMayFetch(Call call) {
-    if (!call.may("/", "Sys.Modify")) {
-      call.require("/nodes/" + call.node(), "Sys.AccessNetwork");
-    }
-  }
-
   private Object download(Call call) throws IOException {
-    requireMayFetch(call);
+
     StorageId storage = new StorageId(call.path("storage"));
     Content content = content(call);
     URI uri = Download.uri(call.string("url"));
@@ -202,7 +197,7 @@ final class TransferMethods implements MethodSet {
   }
 
   private Object metadata(Call call) throws IOException, InterruptedException {
-    requireMayFetch(call);
+
     Download download =
         new Download(call.flag("verify-certificates", true), ForbiddenAddresses::refusal);
     Download.File file = download.open("HEAD", Download.uri(call.string("url")));

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
+import org.quorate.api.Handler;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Page;
@@ -69,17 +70,30 @@ public final class TaskMethods implements MethodSet {
   public List<Method> methods() {
     String task = "/nodes/{node}/tasks/{upid}";
     return List.of(
-        method(Verb.GET, "/nodes/{node}/tasks", "The tasks of a node.", FILTER, this::list),
-        method(Verb.GET, task, "What can be asked of a task.", Parameters.none(), this::index),
-        method(Verb.GET, task + "/status", "A task's state.", Parameters.none(), this::status),
-        method(Verb.GET, task + "/log", "A task's log.", LINES, this::log),
-        new Method(
-            Verb.DELETE,
+        method(
+            Verb.GET,
+            "/nodes/{node}/tasks",
+            "The tasks of a node.",
+            FILTER,
+            TaskRights.LIST,
+            this::list),
+        method(
+            Verb.GET,
             task,
-            "Stop a task.",
+            "What can be asked of a task.",
             Parameters.none(),
             Permission.anyUser(),
-            this::stop));
+            this::index),
+        method(
+            Verb.GET,
+            task + "/status",
+            "A task's state.",
+            Parameters.none(),
+            TaskRights.READ,
+            this::status),
+        method(Verb.GET, task + "/log", "A task's log.", LINES, TaskRights.READ, this::log),
+        new Method(
+            Verb.DELETE, task, "Stop a task.", Parameters.none(), TaskRights.STOP, this::stop));
   }
 
   private static Method method(
@@ -87,8 +101,9 @@ public final class TaskMethods implements MethodSet {
       String path,
       String description,
       Parameters parameters,
-      org.quorate.api.Handler handler) {
-    return new Method(verb, path, description, parameters, Permission.anyUser(), handler);
+      Permission permission,
+      Handler handler) {
+    return new Method(verb, path, description, parameters, permission, handler);
   }
 
   private Object list(Call call) {
@@ -101,7 +116,9 @@ public final class TaskMethods implements MethodSet {
       rows.addAll(tasks.archive());
     }
     List<TaskRow> fitting =
-        rows.stream().filter(row -> may(call, row.upid(), "Sys.Audit") && fits(call, row)).toList();
+        rows.stream()
+            .filter(row -> TaskRights.isVisible(call, row.upid()) && fits(call, row))
+            .toList();
     return new Page(
         fitting.stream()
             .skip(call.integer("start", 0))
@@ -109,11 +126,6 @@ public final class TaskMethods implements MethodSet {
             .map(TaskMethods::row)
             .toList(),
         fitting.size());
-  }
-
-  /** Everyone may see and stop what he started himself. */
-  private static boolean may(Call call, Upid task, String privilege) {
-    return call.owns(task.user()) || call.may("/nodes/" + call.node(), privilege);
   }
 
   private static boolean fits(Call call, TaskRow row) {
@@ -146,12 +158,12 @@ public final class TaskMethods implements MethodSet {
   }
 
   private Object index(Call call) {
-    upid(call, "Sys.Audit");
+    upid(call);
     return List.of(Map.of("name", "log"), Map.of("name", "status"));
   }
 
   private Object status(Call call) {
-    Upid upid = upid(call, "Sys.Audit");
+    Upid upid = upid(call);
     Map<String, Object> out = identity(upid);
     int token = upid.user().indexOf('!', upid.user().lastIndexOf('@'));
     if (token > 0) {
@@ -169,7 +181,7 @@ public final class TaskMethods implements MethodSet {
   }
 
   private Object log(Call call) throws IOException, InterruptedException {
-    Upid upid = upid(call, "Sys.Audit");
+    Upid upid = upid(call);
     if (call.flag("download", false)) {
       requireKnown(upid);
       return new PlainText(LOG_LIMIT.readString(tasks.log(upid)));
@@ -202,7 +214,7 @@ public final class TaskMethods implements MethodSet {
   }
 
   private @Nullable Object stop(Call call) {
-    Upid upid = upid(call, "Sys.Modify");
+    Upid upid = upid(call);
     if (!tasks.isRunning(upid)) {
       requireKnown(upid);
     }
@@ -220,14 +232,10 @@ public final class TaskMethods implements MethodSet {
     return ApiException.failed("no such task '" + upid + "'");
   }
 
-  /** The task that the path names, for a caller who started it or has the privilege. */
-  private static Upid upid(Call call, String privilege) {
+  /** The task that the path names. */
+  static Upid upid(Call call) {
     try {
-      Upid upid = Upid.parse(call.path("upid"));
-      if (!may(call, upid, privilege)) {
-        call.require("/nodes/" + call.node(), privilege);
-      }
-      return upid;
+      return Upid.parse(call.path("upid"));
     } catch (InvalidInput malformed) {
       throw ApiException.parameter("upid", "unable to parse worker upid");
     }

@@ -24,6 +24,7 @@ import org.quorate.api.access.users.Decision;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 
 /** Which options of VM 100 somebody may change who is not root@pam. */
 class OptionRightsTest {
@@ -39,6 +40,16 @@ class OptionRightsTest {
           """
               .getBytes(StandardCharsets.UTF_8));
 
+  private static final Map<VmId, VmConfig> OTHERS =
+      Map.of(
+          new VmId(200),
+          VmConfig.parse(
+              """
+          cicustom: user=shared:snippets/theirs.yml,vendor=shared:snippets/common.yml
+          hookscript: shared:snippets/hook.sh
+          """
+                  .getBytes(StandardCharsets.UTF_8)));
+
   private static final Privileges GIVEN =
       user -> {
         Decision decision =
@@ -53,6 +64,17 @@ class OptionRightsTest {
                     acl:1:/vms:iso@pve:Iso:
                     acl:1:/vms:token@pve:PVEVMAdmin:
                     token:root@pam!all:0:0::
+                    acl:1:/vms/100:own@pve,store@pve:PVEVMAdmin:
+                    acl:1:/vms/101:own@pve:PVEVMAdmin:
+                    acl:1:/storage/shared:own@pve:PVEDatastoreUser:
+                    acl:1:/storage/shared:store@pve:PVEDatastoreAdmin:
+                    acl:1:/sdn/zones/localnetwork/vmbr1:own@pve:PVESDNUser:
+                    acl:0:/sdn/zones/localnetwork/vmbr2:own@pve:PVESDNUser:
+                    acl:1:/sdn/zones/localnetwork/vmbr0/10:own@pve:PVESDNUser:
+                    acl:1:/sdn/zones/localnetwork/vmbr0/11:own@pve:PVESDNUser:
+                    acl:1:/sdn/zones/localnetwork:store@pve:PVESDNUser:
+                    acl:1:/mapping/pci/gpu:own@pve:PVEMappingUser:
+                    acl:1:/mapping/dir/data:own@pve:PVEMappingUser:
                     """));
         return Optional.of((path, privilege) -> decision.on(user, path).containsKey(privilege));
       };
@@ -71,11 +93,12 @@ class OptionRightsTest {
                                       .optional("delete", Type.LIST, "Away")
                                       .optional("revert", Type.LIST, "Back"))
                               .build(),
-                          Permission.anyUser(),
-                          call -> {
-                            OptionRights.check(call, PRESENT);
-                            return null;
-                          }))),
+                          Permission.guarded(
+                              "options",
+                              call ->
+                                  new OptionRights(call, call.vmid(), "/vms/100", () -> OTHERS)
+                                      .requireChange(PRESENT)),
+                          call -> null))),
           GIVEN);
 
   @ParameterizedTest(name = "{0} {1}: {2}")
@@ -120,6 +143,64 @@ class OptionRightsTest {
           root@pam!all | memory=2048                       | yes
           root@pam!all | args=-S                           | only root@pam may change 'args'
           root@pam     | args=-S                           | yes
+          own@pve   | ide2=shared:backup/vzdump-qemu-200-2026_01_02-03_04_05.tar,media=cdrom | not an ISO
+          store@pve | ide2=shared:backup/vzdump-qemu-200-2026_01_02-03_04_05.tar,media=cdrom | not an ISO
+          own@pve   | cdrom=shared:import/far.qcow2                    | not an ISO
+          own@pve   | ide2=shared:snippets/theirs.yml,media=cdrom      | not an ISO
+          own@pve   | ide2=shared:vztmpl/a.tar.gz,media=cdrom          | not an ISO
+          own@pve   | ide2=shared:200/vm-200-disk-0.raw,media=cdrom    | not an ISO
+          own@pve   | ide2=shared:200/vm-200-cloudinit.qcow2,media=cdrom | Datastore.Allocate)
+          own@pve   | ide2=shared:100/vm-100-cloudinit.qcow2,media=cdrom | yes
+          own@pve   | ide2=other:iso/a.iso,media=cdrom                 | (/storage/other, Datastore.Audit
+          iso@pve   | ide2=shared:8,media=cdrom                        | (/vms/100, VM.Config.Disk)
+          own@pve   | scsi0=shared:import/vm-100-x.qcow2               | not a disk
+          own@pve   | scsi0=shared:iso/vm-100-disk-0.img               | not a disk
+          own@pve   | scsi0=shared:200/vm-100-disk-0.raw               | Datastore.Allocate)
+          own@pve   | scsi0=shared:0.0.0.scsi-3600                     | Datastore.Allocate)
+          own@pve   | efidisk0=shared:200/vm-200-disk-0.raw            | Datastore.Allocate)
+          own@pve   | tpmstate0=volume=shared:200/vm-200-disk-0.raw    | Datastore.Allocate)
+          own@pve   | unused0=shared:200/vm-200-disk-0.raw             | Datastore.Allocate)
+          own@pve   | unused0=shared:100/vm-100-disk-3.raw,volume=shared:200/vm-200-disk-0.raw | Datastore.Allocate)
+          own@pve   | unused0=shared:100/vm-100-disk-3.raw             | yes
+          store@pve | scsi0=shared:200/vm-200-disk-0.raw               | yes
+          own@pve   | scsi0=shared:0,import-from=shared:import/a.qcow2 | yes
+          own@pve   | scsi0=shared:0,import-from=other:import/a.qcow2  | (/storage/other,
+          own@pve   | scsi0=shared:0,import-from=shared:101/vm-101-disk-0.raw | yes
+          own@pve   | scsi0=shared:0,import-from=shared:200/vm-200-disk-0.raw | (/vms/200,
+          own@pve   | scsi0=shared:0,import-from=shared:0.0.0.scsi-3600 | Datastore.Allocate)
+          own@pve   | scsi0=shared:0,import-from=/root/disk.raw        | only root@pam
+          own@pve   | scsi0=shared:0,import-from=shared:snippets/theirs.yml | not an import
+          own@pve   | cicustom=user=shared:200/vm-200-disk-0.raw       | snippet
+          own@pve   | cicustom=meta=shared:snippets/a.yml,user=shared:iso/a.iso | snippet
+          own@pve   | cicustom=vendor=shared:snippets/theirs.yml       | a guest that you cannot see
+          own@pve   | cicustom=user=shared:snippets/hook.sh            | a guest that you cannot see
+          own@pve   | cicustom=vendor=shared:snippets/common.yml       | yes
+          admin@pve | cicustom=user=shared:snippets/theirs.yml         | yes
+          own@pve   | vmstatestorage=other                             | (/storage/other, Datastore.AllocateSpace)
+          own@pve   | net0=virtio,bridge=vmbr0                         | localnetwork/vmbr0, SDN.Use)
+          own@pve   | net0=virtio,bridge=vmbr0,tag=10                  | yes
+          own@pve   | net0=virtio,bridge=vmbr0,tag=010                 | yes
+          own@pve   | net0=virtio,bridge=vmbr0,tag=99                  | vmbr0/99, SDN.Use)
+          own@pve   | net0=virtio,bridge=vmbr0,tag=10,trunks=11        | yes
+          own@pve   | net0=virtio,bridge=vmbr0,tag=10,trunks=10-12     | vmbr0/12, SDN.Use)
+          own@pve   | net0=virtio,bridge=vmbr0,tag=10,trunks=11;99     | vmbr0/99, SDN.Use)
+          own@pve   | net0=virtio,bridge=vmbr0,trunks=10               | localnetwork/vmbr0, SDN.Use)
+          own@pve   | net0=virtio,bridge=vmbr0v99                      | vmbr0v99, SDN.Use)
+          own@pve   | net0=virtio,bridge=vmbr1,tag=99,trunks=2-4094    | yes
+          own@pve   | net0=virtio,bridge=vmbr2                         | yes
+          own@pve   | net0=virtio,bridge=vmbr2,tag=5                   | vmbr2/5, SDN.Use)
+          own@pve   | net0=virtio                                      | own networks
+          own@pve   | net0=virtio,link_down=1                          | yes
+          store@pve | net0=virtio                                      | yes
+          own@pve   | hostpci0=mapping=gpu,pcie=1                      | yes
+          own@pve   | hostpci0=mapping=nic                             | (/mapping/pci/nic, Mapping.Use)
+          own@pve   | hostpci0=01:00.0,mapping=gpu                     | only root@pam
+          own@pve   | hostpci0=mapping=gpu,romfile=a.bin               | only root@pam
+          own@pve   | usb0=host=spice,mapping=key                      | (/mapping/usb/key, Mapping.Use)
+          own@pve   | virtiofs0=data                                   | yes
+          own@pve   | virtiofs0=data,path=/etc                         | only root@pam
+          own@pve   | rng0=/dev/hwrng                                  | only root@pam
+          own@pve   | rng0=source=/dev/urandom                         | yes
           """)
   void everyOptionHasItsPrivilege(String who, String option, String answer) {
     int equals = option.indexOf('=');

@@ -1,6 +1,7 @@
 package org.quorate.guest.config;
 
 import java.math.BigDecimal;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,6 +104,19 @@ public record Net(int index, String model, PropertyString properties) {
           "net" + index + ": trunks '" + Quoted.of(text) + "' are no VLANs: use 2;10-20");
     }
     return text;
+  }
+
+  /** The VLANs of {@link #trunks}. */
+  public BitSet trunkVlans() {
+    BitSet vlans = new BitSet();
+    for (String range : trunks().split(";", -1)) {
+      if (!range.isEmpty()) {
+        int first = Integer.parseInt(range.replaceFirst("-.*", ""));
+        int last = Integer.parseInt(range.replaceFirst(".*-", ""));
+        vlans.set(Math.min(first, last), Math.max(first, last) + 1);
+      }
+    }
+    return vlans;
   }
 
   /** The size of packets that was asked for; 1 means what its bridge carries. */

@@ -10,10 +10,12 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.model.StorageId;
 import org.quorate.model.config.FileDigest;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.LineNotice;
+import org.quorate.storage.VolumeId;
 
 /**
  * A guest's configuration file, {@code nodes/N/qemu-server/ID.conf}: description lines, sorted
@@ -81,6 +83,21 @@ public final class VmConfig {
   /** Whether it is cloned and never started. */
   public boolean isTemplate() {
     return Flag.guards(get("template"));
+  }
+
+  /**
+   * Where the guest's memory is saved by default: {@code vmstatestorage}, else its first disk's.
+   */
+  public Optional<StorageId> stateStorage() {
+    return get("vmstatestorage")
+        .map(StorageId::new)
+        .or(
+            () ->
+                Drive.in(values()).stream()
+                    .filter(drive -> !drive.cdrom())
+                    .flatMap(drive -> drive.volume().stream())
+                    .map(VolumeId::storage)
+                    .findFirst());
   }
 
   /** Whether the guest and its disks must not be removed. */

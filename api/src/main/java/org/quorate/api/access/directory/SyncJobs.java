@@ -78,7 +78,7 @@ public final class SyncJobs implements MethodSet {
                         .required("schedule", Type.text(128), "As 'mon..fri 02:00'")
                         .required("realm", Type.matching("[A-Za-z][A-Za-z0-9._-]{1,31}"), "Which"))
                 .build(),
-            Permission.anyUser(),
+            SyncRights.OF_REALM,
             this::create),
         new Method(
             Verb.PUT,
@@ -89,7 +89,7 @@ public final class SyncJobs implements MethodSet {
                         .optional("schedule", Type.text(128), "As 'mon..fri 02:00'")
                         .optional("delete", Type.LIST, "Options to go back to their defaults"))
                 .build(),
-            Permission.anyUser(),
+            SyncRights.ofJob(call -> job(call.path("id")).get("realm").orElse("")),
             this::change),
         new Method(
             Verb.DELETE,
@@ -162,7 +162,7 @@ public final class SyncJobs implements MethodSet {
     return null;
   }
 
-  /** Refuses a job that could not run, and one for a realm whose users are not the caller's. */
+  /** Refuses a job that could not run. */
   private Section changed(Section before, Call call) {
     Section job = before;
     for (Map.Entry<String, String> given : call.all().entrySet()) {
@@ -177,8 +177,7 @@ public final class SyncJobs implements MethodSet {
       job = job.without(key);
     }
     String realm = job.get("realm").orElse("");
-    call.require("/access/realm/" + realm, "Realm.AllocateUser");
-    SyncMethods.requireGroups(call);
+
     var runs = CalendarEvent.parse(job.get("schedule").orElse(""));
     var options = SyncOptions.of(sync.directory(realm), job.properties());
     return job;

@@ -7,7 +7,6 @@ import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
-import org.quorate.api.Permission;
 import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
@@ -19,8 +18,6 @@ import org.quorate.model.config.Section;
 /** {@code /access/domains/{realm}/sync}: copies users and groups of a directory. */
 public final class SyncMethods implements MethodSet {
   static final String TYPE = "auth-realm-sync";
-
-  private static final String GROUPS = "/access/groups";
 
   private final RealmFile realms;
   private final UserFiles users;
@@ -42,23 +39,18 @@ public final class SyncMethods implements MethodSet {
                 .optional("full", Type.BOOLEAN, "Older: remove-vanished=entry;properties")
                 .optional("purge", Type.BOOLEAN, "Older: remove-vanished=acl")
                 .build(),
-            Permission.on("/access/realm/{realm}", "Realm.AllocateUser"),
+            SyncRights.OF_REALM,
             this::start));
   }
 
   private Object start(Call call) {
-    requireGroups(call);
+
     Section realm = directory(call.path("realm"));
     SyncOptions wish = SyncOptions.of(realm, call.all());
     boolean dry = call.flag("dry-run", false);
     return call.tasks()
         .start(TYPE, realm.id(), call.user(), log -> sync(realm.id(), wish, dry, log))
         .toString();
-  }
-
-  /** Users get what their groups have, so who fills groups gives it to them. */
-  static void requireGroups(Call call) {
-    call.require(GROUPS, "User.Modify");
   }
 
   Section directory(String name) {

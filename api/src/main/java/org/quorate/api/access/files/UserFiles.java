@@ -13,9 +13,11 @@ import org.quorate.api.Privileges;
 import org.quorate.api.access.users.Decision;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
+import org.quorate.api.rights.VmidClaims;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 
 /**
  * {@code user.cfg} as it is now: what was taken away is gone at once on every node. Read when
@@ -30,10 +32,15 @@ public final class UserFiles implements Privileges {
   }
 
   /** Equal for the same user as long as nobody's rights change. */
-  private record Rights(Decision decision, UserId user) implements Held {
+  private record Rights(Tree tree, Decision decision, UserId user) implements Held {
     @Override
     public boolean has(String path, String privilege) {
       return decision.on(user, path).containsKey(privilege);
+    }
+
+    @Override
+    public Optional<Long> claimed(VmId vmid) throws IOException {
+      return tree.read(VmidClaims.path(vmid)).map(VmidClaims::seconds);
     }
   }
 
@@ -96,7 +103,7 @@ public final class UserFiles implements Privileges {
   public Optional<Held> of(UserId user) {
     Decision decision = decision();
     return decision.active(user, now())
-        ? Optional.of(new Rights(decision, user))
+        ? Optional.of(new Rights(tree, decision, user))
         : Optional.empty();
   }
 

@@ -1,0 +1,124 @@
+package org.quorate.api.access;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.Permission;
+import org.quorate.api.access.files.UserFiles;
+import org.quorate.api.access.users.UserFile;
+import org.quorate.model.UserId;
+
+/**
+ * The permission rules of methods that name a user in {@code userid}. A user is administered by
+ * those who hold the privilege on all groups, or on one of that user's groups.
+ */
+record UserRights(UserFiles users) {
+  private static final String GROUPS = "/access/groups";
+  private static final String MODIFY = "User.Modify";
+  private static final String AUDIT = "Sys.Audit";
+  private static final String WHERE = " on /access/groups or on a group of the user";
+
+  private static final Permission SELF =
+      Permission.guarded(
+          "the user's own account",
+          call -> {
+            if (!call.user().equals(user(call))) {
+              throw ApiException.denied("not your own account");
+            }
+          });
+
+  private static final Permission REALM =
+      Permission.guarded(
+          "Realm.AllocateUser on the user's realm",
+          call -> call.require("/access/realm/" + user(call).realm(), "Realm.AllocateUser"));
+
+  /** For lists whose rows have a {@code userid}. */
+  Permission visibleUsers() {
+    return Permission.filtered(
+        "the caller, and users with " + MODIFY + " or " + AUDIT + WHERE,
+        (call, row) -> {
+          UserId user = UserId.parse(String.valueOf(row.get("userid")));
+          return user.equals(call.user().owner()) || may(call, user, MODIFY, AUDIT);
+        });
+  }
+
+  Permission read() {
+    return Permission.guarded(MODIFY + " or " + AUDIT + WHERE, call -> require(call, MODIFY, AUDIT))
+        .or(SELF);
+  }
+
+  /** Whoever could change root@pam would be root@pam, so nobody else may. */
+  Permission administer() {
+    return Permission.guarded(
+        MODIFY + WHERE + " (not for root@pam)",
+        call -> {
+          if (user(call).equals(UserId.ROOT)) {
+            throw ApiException.denied("only root@pam may change root@pam");
+          }
+          require(call, MODIFY);
+        });
+  }
+
+  /** A token is not its user: it could otherwise give itself all of the user's privileges. */
+  Permission administerOrOwn() {
+    return administer().or(SELF);
+  }
+
+  Permission factors() {
+    return Permission.noToken().and(administerOrOwn());
+  }
+
+  Permission password() {
+    return Permission.noToken().and(delete().or(SELF));
+  }
+
+  Permission create() {
+    return REALM.and(
+        Permission.guarded(
+            MODIFY + " on each of `groups`, or without them on /access/groups",
+            call -> {
+              if (call.list("groups").isEmpty()) {
+                call.require(GROUPS, MODIFY);
+              }
+              call.list("groups").forEach(group -> call.require(GROUPS + "/" + group, MODIFY));
+            }));
+  }
+
+  Permission change() {
+    return administer()
+        .and(
+            Permission.guarded(MODIFY + " on each group that is set or replaced", this::regroup)
+                .ifGiven("groups"));
+  }
+
+  Permission delete() {
+    return REALM.and(administer());
+  }
+
+  private void regroup(Call call) {
+    Set<String> touched = new LinkedHashSet<>(call.list("groups"));
+    if (!call.flag("append", false)) {
+      touched.addAll(users.file().groupsOf(user(call)));
+    }
+    touched.forEach(group -> call.require(GROUPS + "/" + group, MODIFY));
+  }
+
+  private static UserId user(Call call) {
+    return Custody.user(call.variableOrParameter("userid"));
+  }
+
+  private boolean may(Call call, UserId user, String... privileges) {
+    if (call.may(GROUPS, privileges)) {
+      return true;
+    }
+    UserFile file = users.file();
+    return file.groupsOf(user).stream().anyMatch(name -> call.may(GROUPS + "/" + name, privileges));
+  }
+
+  private void require(Call call, String... privileges) {
+    if (!may(call, user(call), privileges)) {
+      call.require(GROUPS, privileges);
+    }
+  }
+}

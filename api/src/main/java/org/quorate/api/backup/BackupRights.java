@@ -1,0 +1,47 @@
+package org.quorate.api.backup;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.api.Call;
+import org.quorate.api.Permission;
+import org.quorate.api.rights.VolumeRights;
+
+/** The permission rules of vzdump. */
+record BackupRights(BackupRun backups) {
+  static final Permission HOST_PATHS = Permission.rootOnly().ifGiven("dumpdir", "script", "tmpdir");
+
+  Permission run() {
+    return Permission.guarded(
+            "VM.Backup on each guest of `vmid` (`all` and `pool` skip the others);"
+                + " Datastore.AllocateSpace on the storage; with `prune-backups`:"
+                + " Datastore.Allocate there",
+            this::requireRun)
+        .and(
+            Permission.on("/", "Sys.Modify").ifGiven("bwlimit", "ionice", "performance"),
+            Permission.rootOnly().ifGiven("dumpdir", "job-id", "script", "tmpdir"));
+  }
+
+  Permission defaults() {
+    return Permission.guarded(
+            "Datastore.Audit or Datastore.AllocateSpace on the given or default storage",
+            call -> {
+              Optional<String> given = call.optional("storage");
+              String storage =
+                  given.isPresent()
+                      ? given.get()
+                      : BackupWish.of(Map.of("all", "1"), backups.defaults()).storage().value();
+              call.require("/storage/" + storage, "Datastore.Audit", VolumeRights.SPACE);
+            })
+        .and(Permission.partial("`bwlimit` with Sys.Audit on /nodes/{node}"));
+  }
+
+  private void requireRun(Call call) throws IOException {
+    BackupWish wish = BackupWish.of(call.all(), backups.defaults());
+    VolumeRights.requireSpace(call, wish.storage());
+    wish.guests().forEach(vmid -> call.require("/vms/" + vmid, "VM.Backup"));
+    if (BackupWish.RETENTION.stream().anyMatch(call.all()::containsKey)) {
+      call.require("/storage/" + wish.storage(), VolumeRights.ALLOCATE);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package org.quorate.api.qemu;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.api.Call;
+import org.quorate.api.Permission;
+import org.quorate.api.rights.VolumeRights;
+import org.quorate.guest.Guests;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.TargetStorages;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+
+/** The permission rules of methods that change an existing guest. */
+public record GuestRights(Guests guests) {
+  static final String VM = "/vms/{vmid}";
+  static final Permission SKIPLOCK = Permission.rootParameters("skiplock");
+
+  /** How the documentation refers to {@link OptionRights}. */
+  static final String OPTIONS = "the [option rules](access.md#guest-options)";
+
+  private static final Permission DISK = Permission.on(VM, "VM.Config.Disk");
+
+  OptionRights options(Call call, VmId vmid, String path) {
+    return new OptionRights(call, vmid, path, guests::configsEverywhere);
+  }
+
+  private OptionRights options(Call call) {
+    return options(call, call.vmid(), "/vms/" + call.vmid());
+  }
+
+  Permission change() {
+    return Permission.anyOn(
+            VM,
+            "VM.Config.Disk",
+            "VM.Config.CDROM",
+            "VM.Config.CPU",
+            "VM.Config.Memory",
+            "VM.Config.Network",
+            "VM.Config.HWType",
+            "VM.Config.Options",
+            "VM.Config.Cloudinit")
+        .and(
+            SKIPLOCK,
+            Permission.guarded(
+                OPTIONS, call -> options(call).requireChange(guests.config(call.vmid()))));
+  }
+
+  /** For methods that remove, move or resize the drives that a parameter names. */
+  Permission drives(String parameter) {
+    return DISK.and(
+        Permission.guarded(
+            OPTIONS + " for `" + parameter + "`",
+            call ->
+                options(call).requireRemoval(guests.config(call.vmid()), call.list(parameter))));
+  }
+
+  Permission moveDisk() {
+    return drives("disk")
+        .and(
+            Permission.on("/storage/{storage}", VolumeRights.SPACE).ifGiven("storage"),
+            Permission.on("/vms/{target-vmid}", "VM.Config.Disk").ifGiven("target-vmid"));
+  }
+
+  Permission suspend() {
+    return Permission.on(VM, "VM.PowerMgmt")
+        .and(
+            SKIPLOCK,
+            DISK.and(
+                    Permission.guarded(
+                        "Datastore.AllocateSpace on the state storage",
+                        call -> requireStateStorage(call, call.vmid())))
+                .ifGiven("todisk"));
+  }
+
+  /** Refuses unless the caller may write the guest's memory to the storage that would get it. */
+  public void requireStateStorage(Call call, VmId vmid) throws IOException {
+    Optional<StorageId> named = call.optional("statestorage").map(StorageId::new);
+    (named.isPresent() ? named : guests.config(vmid).stateStorage())
+        .ifPresent(storage -> VolumeRights.requireSpace(call, storage));
+  }
+
+  Permission rollback() {
+    return Permission.anyOn(VM, "VM.Snapshot", "VM.Snapshot.Rollback")
+        .and(
+            Permission.on(VM, "VM.PowerMgmt").ifGiven("start"),
+            Permission.guarded(
+                OPTIONS + " for networks and host resources that it brings back",
+                this::requireRollback));
+  }
+
+  /** A snapshot must not return what an administrator has taken away since. */
+  private void requireRollback(Call call) throws IOException {
+    VmConfig config = guests.config(call.vmid());
+    Map<String, String> returning = new HashMap<>();
+    config.snapshot(call.path("snapname")).ifPresent(returning::putAll);
+    returning.entrySet().removeIf(then -> isPresent(config, then.getKey(), then.getValue()));
+    OptionRights.requireCopy(call, returning);
+  }
+
+  private static boolean isPresent(VmConfig config, String key, String value) {
+    return config.get(key).map(now -> reach(key, now).equals(reach(key, value))).orElse(false);
+  }
+
+  /** The part of a value that permissions depend on. */
+  private static Object reach(String key, String value) {
+    return OptionRights.card(key, value)
+        .<Object>map(card -> List.of(card.bridge(), card.tag(), card.trunks()))
+        .orElse(value);
+  }
+
+  static Permission targetStorages() {
+    return Permission.guarded(
+            "Datastore.AllocateSpace on the storages that it names",
+            call -> {
+              TargetStorages targets = TargetStorages.parse(call.string("targetstorage"));
+              targets.pairs().values().forEach(to -> VolumeRights.requireSpace(call, to));
+              targets.others().ifPresent(to -> VolumeRights.requireSpace(call, to));
+            })
+        .ifGiven("targetstorage");
+  }
+}

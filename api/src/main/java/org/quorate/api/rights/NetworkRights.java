@@ -1,0 +1,38 @@
+package org.quorate.api.rights;
+
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.guest.config.Net;
+
+/** Decides who may connect a guest to a bridge or VLAN. */
+public final class NetworkRights {
+  private static final String ZONE = "/sdn/zones/localnetwork";
+  private static final String USE = "SDN.Use";
+
+  private NetworkRights() {}
+
+  /**
+   * Refuses unless the caller may use every network that the card reaches: its tag or else the
+   * untagged bridge, and each of its trunks.
+   *
+   * @throws ApiException status 403
+   */
+  public static void require(Call call, Net card) {
+    if (card.bridge().isEmpty()) {
+      requireHostNetwork(call, card);
+      return;
+    }
+    String bridge = ZONE + "/" + card.bridge().get();
+    call.require(card.tag().isPresent() ? bridge + "/" + card.tag().getAsInt() : bridge, USE);
+    card.trunkVlans().stream().forEach(vlan -> call.require(bridge + "/" + vlan, USE));
+  }
+
+  /** QEMU's user-mode NAT reaches everything that the host reaches, its loopback too. */
+  private static void requireHostNetwork(Call call, Net card) {
+    if (!card.linkDown() && !call.may(ZONE, USE)) {
+      throw ApiException.denied(
+          "%s, %s: without a bridge, net%d uses the host's own networks. Add bridge=NAME"
+              .formatted(ZONE, USE, card.index()));
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package org.quorate.api.rights;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.guest.config.Drive;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.BackupName;
+import org.quorate.storage.Content;
+import org.quorate.storage.VolumeId;
+
+/**
+ * Decides who may use a volume, by its kind, its owner and the use. docs/access.md has the table.
+ * {@code Datastore.Allocate} permits every use that fits the volume's kind.
+ */
+public final class VolumeRights {
+  public static final String ALLOCATE = "Datastore.Allocate";
+  public static final String SPACE = "Datastore.AllocateSpace";
+  private static final String TEMPLATE = "Datastore.AllocateTemplate";
+  private static final String AUDIT = "Datastore.Audit";
+
+  /** What a volume is wanted for. */
+  public sealed interface Use {
+    /** A disk of the guest, attached or unused. */
+    record Disk(VmId guest) implements Use {}
+
+    /** The medium of one of the guest's CD drives. */
+    record Cd(VmId guest) implements Use {}
+
+    /** Custom cloud-init data. */
+    record Snippet() implements Use {}
+
+    /** The source of {@code import-from}, or an OVF descriptor. */
+    record Import() implements Use {}
+
+    /**
+     * Restoring, verifying, annotating or removing a backup, or reading its configuration.
+     *
+     * @param written asked only if the backup may be that of an earlier guest with the same VMID
+     */
+    record Backup(Written written) implements Use {}
+
+    /** Seeing its name, size and notes. */
+    record View(Written written) implements Use {}
+
+    /** Removing it. */
+    record Removal(Written written) implements Use {}
+  }
+
+  /** When a backup's file was written, in seconds since 1970. */
+  @FunctionalInterface
+  public interface Written {
+    long seconds() throws IOException;
+  }
+
+  private VolumeRights() {}
+
+  /**
+   * Refuses unless the caller may use the volume in this way.
+   *
+   * @throws ApiException status 403
+   */
+  public static void require(Call call, VolumeId volume, Use use) throws IOException {
+    Optional<String> refusal = refusal(call, volume, use);
+    if (refusal.isPresent()) {
+      throw ApiException.denied(refusal.get());
+    }
+  }
+
+  public static boolean may(Call call, VolumeId volume, Use use) throws IOException {
+    return refusal(call, volume, use).isEmpty();
+  }
+
+  /** Refuses unless the caller may create volumes on the storage. */
+  public static void requireSpace(Call call, StorageId storage) {
+    call.require("/storage/" + storage, SPACE);
+  }
+
+  private static Optional<String> refusal(Call call, VolumeId volume, Use use) throws IOException {
+    if (call.isRoot()) {
+      return Optional.empty();
+    }
+    Optional<String> expected = expectedKind(volume, use);
+    if (expected.isPresent()) {
+      return Optional.of("'" + volume + "' is not " + expected.get());
+    }
+    String storage = "/storage/" + volume.storage();
+    if (call.may(storage, ALLOCATE)) {
+      return Optional.empty();
+    }
+    Optional<String> needsAllocate = Optional.of(storage + ", " + ALLOCATE);
+    Content kind = volume.content();
+    return switch (use) {
+      case Use.Disk(VmId guest) -> belongs(volume, guest) ? Optional.empty() : needsAllocate;
+      case Use.Cd(VmId guest) when kind == Content.IMAGES ->
+          belongs(volume, guest) ? Optional.empty() : needsAllocate;
+      case Use.Cd _ -> lacks(call, storage, AUDIT, SPACE);
+      case Use.Snippet() -> lacks(call, storage, SPACE, TEMPLATE);
+      case Use.Import() when kind == Content.IMAGES ->
+          volume.owner().isEmpty()
+              ? needsAllocate
+              : lacks(call, "/vms/" + volume.owner().get(), "VM.Config.Disk", "VM.Clone");
+      case Use.Import() -> lacks(call, storage, AUDIT, SPACE);
+      case Use.Backup(Written written) -> backup(call, volume, written);
+      case Use.View(Written written) when kind == Content.BACKUP -> backup(call, volume, written);
+      case Use.View _ ->
+          volume.owner().isEmpty()
+              ? lacks(call, storage, AUDIT, SPACE)
+              : lacks(call, "/vms/" + volume.owner().get(), "VM.Config.Disk", "VM.Audit");
+      case Use.Removal(Written written) ->
+          kind == Content.BACKUP ? backup(call, volume, written) : needsAllocate;
+    };
+  }
+
+  /** What the volume would have to be for the use; empty if it is that. */
+  private static Optional<String> expectedKind(VolumeId volume, Use use) {
+    Content kind = volume.content();
+    return switch (use) {
+      case Use.Disk _ -> unless(kind == Content.IMAGES, "a disk");
+      case Use.Cd _ ->
+          unless(
+              kind == Content.ISO || (kind == Content.IMAGES && Drive.isSeedVolume(volume)),
+              "an ISO image or a cloud-init drive");
+      case Use.Snippet() -> unless(kind == Content.SNIPPETS, "a snippet");
+      case Use.Import() ->
+          unless(kind == Content.IMPORT || kind == Content.IMAGES, "an import volume or a disk");
+      case Use.Backup _ -> unless(kind == Content.BACKUP, "a backup");
+      case Use.View _, Use.Removal _ -> Optional.empty();
+    };
+  }
+
+  private static Optional<String> backup(Call call, VolumeId volume, Written written)
+      throws IOException {
+    String storage = "/storage/" + volume.storage();
+    Optional<VmId> guest = BackupName.parse(volume.name()).map(BackupName::vmid);
+    if (guest.isEmpty()) {
+      return Optional.of(storage + ", " + ALLOCATE);
+    }
+    Optional<String> lacking =
+        lacks(call, storage, SPACE).or(() -> lacks(call, "/vms/" + guest.get(), "VM.Backup"));
+    if (lacking.isPresent() || call.may("/vms", "VM.Backup")) {
+      return lacking;
+    }
+    Optional<Long> claimed = call.claimed(guest.get());
+    return unless(
+        claimed.isEmpty() || written.seconds() >= claimed.get(),
+        storage + ", " + ALLOCATE + ": the backup is of an earlier guest with this VMID");
+  }
+
+  private static boolean belongs(VolumeId volume, VmId guest) {
+    return volume.owner().filter(guest::equals).isPresent();
+  }
+
+  private static Optional<String> lacks(Call call, String path, String... anyOf) {
+    return unless(call.may(path, anyOf), path + ", " + String.join("|", anyOf));
+  }
+
+  private static Optional<String> unless(boolean fine, String refusal) {
+    return fine ? Optional.empty() : Optional.of(refusal);
+  }
+}
