@@ -105,6 +105,13 @@ final class AuthorityKeeper implements Closeable {
    */
   void renew(TaskLog log) throws IOException, InterruptedException {
     drive(true, log);
+    for (ClusterNode node : state.now().nodes()) {
+      if (keys.hasCustomKey(node.name())) {
+        log.line(
+            "the custom certificate of %s and its key were not replaced. If that key was exposed, install a certificate with a new key and revoke the old one."
+                .formatted(node.name()));
+      }
+    }
   }
 
   private void drive(boolean wanted, TaskLog log) throws IOException, InterruptedException {

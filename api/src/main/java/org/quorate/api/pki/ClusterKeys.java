@@ -124,6 +124,11 @@ public final class ClusterKeys {
     return own.isPresent() ? own.get().chain().getFirst() : readCertificate(node);
   }
 
+  /** Whether the node has a key that its administrator supplied, which no renewal replaces. */
+  public boolean hasCustomKey(NodeName node) {
+    return Files.exists(ownCertificateFiles(node).getLast());
+  }
+
   Optional<OwnCertificate> ownCertificate(NodeName node) {
     return OwnCertificate.read(nodeDirectory(node));
   }

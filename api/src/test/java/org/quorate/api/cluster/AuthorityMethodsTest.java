@@ -29,14 +29,20 @@ import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.TaskLog;
 import org.quorate.api.Verb;
+import org.quorate.api.access.ApiTokens;
+import org.quorate.api.access.Sessions;
+import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.forward.HttpsNodes;
 import org.quorate.api.pki.AuthorityRenewal.Word;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeTls;
+import org.quorate.api.pki.TicketKeyFiles;
 import org.quorate.api.rest.TestNode;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.UserId;
 
 /** Two nodes renew their authority over real TLS; a third was removed before, with its keys. */
 class AuthorityMethodsTest {
@@ -154,6 +160,57 @@ class AuthorityMethodsTest {
         .hasMessageFindingMatch("No ticket|not of this cluster");
     assertThat(nodes.getFirst().tls.isNode(new Certificate[] {itsIdentity.certificate()}))
         .isFalse();
+  }
+
+  @Test
+  void aRenewalReplacesEveryKeyAndRefusesOldTicketsAndCsrfTokens() throws Exception {
+    Files.copy(etcPve.resolve("authkey.pub"), etcPve.resolve("authkey.pub.old"));
+    Files.copy(
+        etcPve.resolve("nodes/node2/pve-ssl.key"), etcPve.resolve("nodes/node2/pveproxy-ssl.key"));
+    Path exposed = root.resolve("exposed");
+    copy(etcPve, exposed);
+    String ticket = sessions(exposed).ticket(UserId.ROOT);
+    String csrf = sessions(exposed).csrf(UserId.ROOT);
+    assertThat(sessions(etcPve).user(ticket)).isEqualTo(UserId.ROOT);
+    sessions(etcPve).requireCsrf(UserId.ROOT, csrf);
+
+    AtomicBoolean ended = new AtomicBoolean();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<?> daemons = threads.submit(() -> untilEnded(ended, this::takeUp));
+      try {
+        methods(NODE1, nodes.getFirst().tls::word, Duration.ofMinutes(3)).keeper.renew(log);
+      } finally {
+        ended.set(true);
+      }
+      daemons.get();
+    }
+    takeUp();
+
+    for (String key :
+        List.of(
+            "priv/pve-root-ca.key",
+            "priv/authkey.key",
+            "pve-www.key",
+            "nodes/node1/pve-ssl.key",
+            "nodes/node2/pve-ssl.key")) {
+      assertThat(Files.mismatch(etcPve.resolve(key), exposed.resolve(key))).as(key).isNotNegative();
+    }
+    assertThatThrownBy(() -> sessions(etcPve).user(ticket)).isInstanceOf(ApiException.class);
+    assertThatThrownBy(() -> sessions(etcPve).requireCsrf(UserId.ROOT, csrf))
+        .isInstanceOf(ApiException.class);
+    for (NodeName owner : List.of(NODE1, NODE2)) {
+      Certificate[] old = {new ClusterKeys(exposed).readCertificate(owner)};
+      assertThat(nodes).noneMatch(node -> node.tls.isNode(old));
+    }
+    assertThat(said).last().asString().startsWith("the custom certificate of node2");
+  }
+
+  private static Sessions sessions(Path directory) {
+    UserFiles users =
+        new UserFiles(
+            new Tree(directory, Tree.LIMIT), (file, edit) -> edit.call(), InstantSource.system());
+    return new Sessions(
+        new TicketKeyFiles(directory), users, new ApiTokens(users, () -> false), InstantSource.system());
   }
 
   private interface Work {
