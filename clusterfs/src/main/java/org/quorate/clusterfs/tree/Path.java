@@ -43,7 +43,18 @@ public final class Path {
 
   /** Whether only root may read it. */
   public static boolean isPrivate(String path) {
-    return isAtOrBelow(PRIVATE, path) || isAtOrBelow(PRIVATE, ofNode(path));
+    return isAtOrBelow(PRIVATE, path) || isAtOrBelow(PRIVATE, ofNode(path)) || isKey(path);
+  }
+
+  /**
+   * The private keys outside priv, with their temporary files and copies. Proxmox VE lets www-data
+   * read them, but here a node's key authenticates its holder as root@pam on every node.
+   */
+  private static boolean isKey(String path) {
+    String inNode = ofNode(path);
+    return path.startsWith("pve-www.key")
+        || inNode.startsWith("pve-ssl.key")
+        || inNode.startsWith("pveproxy-ssl.key");
   }
 
   /** Status and locks: written all the time, worth nothing a minute later. */

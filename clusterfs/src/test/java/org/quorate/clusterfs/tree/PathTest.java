@@ -26,6 +26,11 @@ class PathTest {
           nodes/priv,                false,   false,    false
           nodes/a/priv,              true,    false,    false
           nodes/a/priv/b,            true,    false,    false
+          pve-www.key,               true,    false,    false
+          nodes/a/pve-ssl.key,       true,    false,    false
+          nodes/a/pve-ssl.key.tmp.7, true,    false,    false
+          nodes/a/pveproxy-ssl.key,  true,    false,    false
+          nodes/a/pve-ssl.pem,       false,   false,    false
           nodes/a/privy,             false,   false,    false
           nodes/a/b/priv,            false,   false,    false
           nodes/a/lrm_status,        false,   true,     false
