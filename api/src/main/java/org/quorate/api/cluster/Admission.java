@@ -25,6 +25,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
 import org.quorate.model.config.FileDigest;
 import org.quorate.model.io.ReadLimit;
 
@@ -117,7 +118,7 @@ final class Admission {
       Optional<Integer> nodeId,
       int votes,
       boolean force,
-      Optional<String> secret) {
+      Optional<Secret> secret) {
     @Override
     public String toString() {
       return name.toString();
@@ -172,7 +173,7 @@ final class Admission {
   }
 
   /** Whether this is the node that was let in under the name and is not there yet. */
-  boolean isExpected(NodeName name, String secret) throws IOException {
+  boolean isExpected(NodeName name, Secret secret) throws IOException {
     return arrivals.isExpected(name, secret);
   }
 
@@ -188,7 +189,7 @@ final class Admission {
   /**
    * A node that was let in takes it back. Nothing happens to one that is not known by its secret.
    */
-  void withdraw(NodeName name, String secret) throws IOException, InterruptedException {
+  void withdraw(NodeName name, Secret secret) throws IOException, InterruptedException {
     if (arrivals.isExpected(name, secret)) {
       state.await(
           "node " + name + " has left",

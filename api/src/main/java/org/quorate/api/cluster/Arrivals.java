@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.quorate.api.cluster.join.OneTimeSecret;
 import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -21,16 +22,19 @@ final class Arrivals {
     this.directory = etcPve.resolve("priv/quorate-joining");
   }
 
-  void expect(NodeName node, String secret) throws IOException {
+  void expect(NodeName node, Secret secret) throws IOException {
     Files.createDirectories(directory);
     ClusterFiles.share(
-        file(node), (OneTimeSecret.hash(secret) + "\n").getBytes(StandardCharsets.UTF_8));
+        file(node), (OneTimeSecret.hash(secret.reveal()) + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   /** Whether this is the node that was let in under the name. */
-  boolean isExpected(NodeName node, String secret) throws IOException {
+  boolean isExpected(NodeName node, Secret secret) throws IOException {
     try {
-      return ReadLimit.DEFAULT.readString(file(node)).strip().equals(OneTimeSecret.hash(secret));
+      return ReadLimit.DEFAULT
+          .readString(file(node))
+          .strip()
+          .equals(OneTimeSecret.hash(secret.reveal()));
     } catch (NoSuchFileException none) {
       return false;
     }

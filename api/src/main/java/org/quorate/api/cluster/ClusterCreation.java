@@ -8,6 +8,7 @@ import org.quorate.api.TaskLog;
 import org.quorate.api.services.Services;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.Secret;
 
 /**
  * Makes this node the first of a cluster; undoes what it began when a step fails. Each step may be
@@ -48,7 +49,8 @@ final class ClusterCreation {
   }
 
   private void create(CorosyncConf conf, TaskLog log) throws IOException, InterruptedException {
-    unfinished.begin(new Unfinished.Work(Unfinished.Kind.CREATE, conf.clusterName(), "", 1, ""));
+    unfinished.begin(
+        new Unfinished.Work(Unfinished.Kind.CREATE, conf.clusterName(), Secret.of(""), 1, ""));
     try {
       log.line("Corosync Cluster Engine Authentication key generator.");
       files.writeLocal(conf.bytes(), ClusterFiles.newAuthKey());

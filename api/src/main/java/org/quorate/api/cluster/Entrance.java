@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.api.cluster.join.JoinCheck;
 import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -23,8 +24,8 @@ final class Entrance {
 
   private final Peer peer;
   private final NodeName self;
-  private final Optional<String> token;
-  private final String secret;
+  private final Optional<Secret> token;
+  private final Secret secret;
 
   /** Whether the member knows nodes again by their secret; a Proxmox VE node does not. */
   private boolean quorate;
@@ -36,7 +37,7 @@ final class Entrance {
    * @param peer with a login, unless there is a token
    * @param secret of this attempt to join, by which the cluster knows the node again
    */
-  Entrance(Peer peer, NodeName self, Optional<String> token, String secret) {
+  Entrance(Peer peer, NodeName self, Optional<Secret> token, Secret secret) {
     this.peer = peer;
     this.self = self;
     this.token = token;
@@ -88,7 +89,7 @@ final class Entrance {
       answer = peer.post(DOOR, parameters);
     } else {
       if (quorate) {
-        parameters.put("secret", secret);
+        parameters.put("secret", secret.reveal());
       }
       answer = peer.post("/cluster/config/nodes/" + self, parameters);
     }
@@ -109,8 +110,8 @@ final class Entrance {
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("step", step);
     parameters.put("node", self.value());
-    parameters.put("secret", secret);
-    token.ifPresent(text -> parameters.put("token", text));
+    parameters.put("secret", secret.reveal());
+    token.ifPresent(text -> parameters.put("token", text.reveal()));
     return parameters;
   }
 }

@@ -23,6 +23,7 @@ import org.quorate.api.pki.Fingerprint;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
 
 /** Joining a cluster: the newcomer's side, and the door that a member keeps. */
 final class JoinMethods implements MethodSet {
@@ -78,7 +79,7 @@ final class JoinMethods implements MethodSet {
             "Add a node to the cluster's configuration; the joining node calls this.",
             applicant().optional("secret", SECRET, "By which it is known again.").build(),
             Permission.rootOnly(),
-            call -> admit(call, call.optional("secret"))),
+            call -> admit(call, call.optional("secret").map(Secret::of))),
         new Method(
             Verb.POST,
             Entrance.DOOR,
@@ -139,8 +140,8 @@ final class JoinMethods implements MethodSet {
         new Joining.Wish(
             call.string("hostname"),
             Fingerprint.parse(call.string("fingerprint")),
-            call.optional("password").orElse(""),
-            call.optional("token"),
+            Secret.of(call.optional("password").orElse("")),
+            call.optional("token").map(Secret::of),
             links,
             call.optional("nodeid").map(Integer::parseInt),
             call.integer("votes", 1),
@@ -151,7 +152,7 @@ final class JoinMethods implements MethodSet {
         .toString();
   }
 
-  private Map<String, Object> admit(Call call, Optional<String> secret)
+  private Map<String, Object> admit(Call call, Optional<Secret> secret)
       throws IOException, InterruptedException {
     if (call.integer("apiversion", 0) > JoinCheck.API_VERSION) {
       throw ApiException.failed(
@@ -176,7 +177,7 @@ final class JoinMethods implements MethodSet {
   }
 
   private @Nullable Object door(Call call) throws IOException, InterruptedException {
-    String secret = call.string("secret");
+    Secret secret = Secret.of(call.string("secret"));
     if (call.string("step").equals("leave")) {
       admission.withdraw(call.node(), secret);
       return null;

@@ -21,6 +21,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.status.Outside;
 import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -39,17 +40,12 @@ final class Joining {
   record Wish(
       String host,
       Fingerprint fingerprint,
-      String password,
-      Optional<String> token,
+      Secret password,
+      Optional<Secret> token,
       SortedMap<Integer, LinkAddress> links,
       Optional<Integer> nodeId,
       int votes,
-      boolean force) {
-    @Override
-    public String toString() {
-      return "join " + host;
-    }
-  }
+      boolean force) {}
 
   private final ClusterFiles files;
   private final NodeName self;
@@ -96,7 +92,10 @@ final class Joining {
       if (before.isPresent() && resume(before.get(), log)) {
         return;
       }
-      join(wish, before.map(Unfinished.Work::secret).orElseGet(OneTimeSecret::make), log);
+      join(
+          wish,
+          before.map(Unfinished.Work::secret).orElseGet(() -> Secret.of(OneTimeSecret.make())),
+          log);
     } finally {
       unfinished.turn.unlock();
     }
@@ -116,7 +115,7 @@ final class Joining {
     return false;
   }
 
-  private void join(Wish wish, String secret, TaskLog log)
+  private void join(Wish wish, Secret secret, TaskLog log)
       throws IOException, InterruptedException {
     log.line("Establishing API connection with host '" + wish.host() + "'");
     Peer peer = new Peer(wish.host(), peerPort, wish.fingerprint());

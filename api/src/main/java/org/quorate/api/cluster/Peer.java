@@ -30,6 +30,7 @@ import org.quorate.api.pki.Fingerprint;
 import org.quorate.api.rest.RestServer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.Secret;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -86,10 +87,10 @@ final class Peer {
     throw new IOException(host + " showed no certificate");
   }
 
-  void logIn(String password) throws IOException, InterruptedException {
+  void logIn(Secret password) throws IOException, InterruptedException {
     Map<String, String> form = new LinkedHashMap<>();
     form.put("username", "root@pam");
-    form.put("password", password);
+    form.put("password", password.reveal());
     JsonNode data;
     try {
       data = ask("POST", "/access/ticket", form);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.locks.ReentrantLock;
+import org.quorate.model.Secret;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -31,7 +32,7 @@ final class Unfinished {
    * @param votes that the node gets when it is there
    * @param backup where its own database is put; empty as long as nothing is changed here
    */
-  record Work(Kind kind, String target, String secret, int votes, String backup) {
+  record Work(Kind kind, String target, Secret secret, int votes, String backup) {
     Work withBackup(Path directory) {
       return new Work(kind, target, secret, votes, directory.toString());
     }
@@ -80,7 +81,7 @@ final class Unfinished {
           new Work(
               Kind.valueOf(fields.getProperty("kind", "")),
               fields.getProperty("target", ""),
-              fields.getProperty("secret", ""),
+              Secret.of(fields.getProperty("secret", "")),
               Integer.parseInt(fields.getProperty("votes", "1")),
               fields.getProperty("backup", "")));
     } catch (IllegalArgumentException damaged) {
@@ -108,7 +109,7 @@ final class Unfinished {
     Properties fields = new Properties();
     fields.setProperty("kind", work.kind().name());
     fields.setProperty("target", work.target());
-    fields.setProperty("secret", work.secret());
+    fields.setProperty("secret", work.secret().reveal());
     fields.setProperty("votes", Integer.toString(work.votes()));
     fields.setProperty("backup", work.backup());
     StringBuilder text = new StringBuilder();

@@ -155,4 +155,10 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   private static IllegalStateException failed(Exception e) {
     return new IllegalStateException("the certificate could not be made: " + e.getMessage(), e);
   }
+
+  /** Without the private key. */
+  @Override
+  public String toString() {
+    return "authority " + certificate.getSubjectX500Principal();
+  }
 }

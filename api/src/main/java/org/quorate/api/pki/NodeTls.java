@@ -41,7 +41,14 @@ public final class NodeTls {
       X509Certificate certificate,
       List<X509Certificate> authorities,
       Optional<OwnCertificate> own,
-      List<String> stamp) {}
+      List<String> stamp) {
+
+    /** Without the private key. */
+    @Override
+    public String toString() {
+      return "identity of " + certificate.getSubjectX500Principal();
+    }
+  }
 
   private final ClusterKeys keys;
   private final NodeName node;

@@ -25,6 +25,12 @@ record OwnCertificate(PrivateKey key, List<X509Certificate> chain) {
     chain = List.copyOf(chain);
   }
 
+  /** Without the private key. */
+  @Override
+  public String toString() {
+    return "certificate of " + chain.getFirst().getSubjectX500Principal();
+  }
+
   /** The files, in the order in which they are to be looked at. */
   static List<Path> files(Path nodeDirectory) {
     return List.of(

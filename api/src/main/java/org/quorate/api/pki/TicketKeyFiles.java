@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.access.TicketKeys;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -26,7 +27,7 @@ public final class TicketKeyFiles implements Supplier<TicketKeys> {
    * @param texts of the files, for their times tell whole seconds: hosts that made their keys in
    *     the same one may join each other
    */
-  private record Known(TicketKeys keys, List<String> texts) {}
+  private record Known(TicketKeys keys, List<Secret> texts) {}
 
   private final Path etcPve;
   private final ClusterKeys files;
@@ -46,7 +47,7 @@ public final class TicketKeyFiles implements Supplier<TicketKeys> {
     }
     looked = System.nanoTime();
     try {
-      List<String> texts = texts();
+      List<Secret> texts = texts();
       if (last == null || !texts.equals(last.texts())) {
         last = new Known(files.ticketKeys(), texts);
         known = last;
@@ -64,11 +65,11 @@ public final class TicketKeyFiles implements Supplier<TicketKeys> {
     }
   }
 
-  private List<String> texts() throws IOException {
-    List<String> out = new ArrayList<>();
+  private List<Secret> texts() throws IOException {
+    List<Secret> out = new ArrayList<>();
     for (String file : FILES) {
       Path path = etcPve.resolve(file);
-      out.add(Files.exists(path) ? ReadLimit.DEFAULT.readString(path) : "");
+      out.add(Secret.of(Files.exists(path) ? ReadLimit.DEFAULT.readString(path) : ""));
     }
     return out;
   }

@@ -29,6 +29,7 @@ import org.quorate.corosync.conf.NewCluster;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
 
 /** Making a cluster and letting nodes in, with the services and the file system's word faked. */
 class ClusterMembershipTest {
@@ -184,7 +185,8 @@ class ClusterMembershipTest {
     createDemo();
     Unfinished unfinished = new Unfinished(files.database());
     String backup = files.backupFor(Instant.EPOCH).toString();
-    unfinished.begin(new Unfinished.Work(Unfinished.Kind.JOIN, "node2", "secret", 1, backup));
+    unfinished.begin(
+        new Unfinished.Work(Unfinished.Kind.JOIN, "node2", Secret.of("secret"), 1, backup));
     boolean[] ready = {false};
     Membership.NewCertificate certificate =
         () -> {
@@ -288,7 +290,7 @@ class ClusterMembershipTest {
                     Optional.empty(),
                     1,
                     true,
-                    Optional.of("0f".repeat(32))));
+                    Optional.of(Secret.of("0f".repeat(32)))));
     assertThat(again).isNotEqualTo(first);
     assertThat(CorosyncConf.parse(Files.readAllBytes(files.sharedConf())).node(NODE2).orElseThrow())
         .returns(3, ConfNode::nodeId)

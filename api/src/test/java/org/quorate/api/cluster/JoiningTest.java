@@ -36,6 +36,7 @@ import org.quorate.corosync.conf.NewCluster;
 import org.quorate.corosync.status.Outside;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
 
 /**
  * A node joins over the network: a real TLS server of the cluster, faked services on both sides.
@@ -196,8 +197,8 @@ class JoiningTest {
             new Joining.Wish(
                 "127.0.0.1",
                 fingerprint,
-                password,
-                token,
+                Secret.of(password),
+                token.map(Secret::of),
                 new TreeMap<>(),
                 Optional.empty(),
                 1,

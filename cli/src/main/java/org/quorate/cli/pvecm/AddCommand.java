@@ -67,7 +67,7 @@ final class AddCommand {
       JoinInformation information = JoinInformation.parse(host);
       host = information.host();
       parameters.putIfAbsent("fingerprint", information.fingerprint().value());
-      information.token().ifPresent(token -> parameters.putIfAbsent("token", token));
+      information.token().ifPresent(token -> parameters.putIfAbsent("token", token.reveal()));
     }
     parameters.put("hostname", host);
     if (!parameters.containsKey("fingerprint")) {

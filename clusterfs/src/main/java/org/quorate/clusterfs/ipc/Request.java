@@ -45,7 +45,13 @@ sealed interface Request {
   record Properties(long guest, List<String> names) implements Request {}
 
   /** Whether {@code priv/token.cfg} has this line. */
-  record VerifyToken(String line) implements Request {}
+  record VerifyToken(String line) implements Request {
+    /** Without the line, which has the token's secret. */
+    @Override
+    public String toString() {
+      return "VerifyToken";
+    }
+  }
 
   /** A number nobody knows. */
   record Unknown() implements Request {}

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.api.pki.Fingerprint;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param host a member of the cluster
  * @param fingerprint of the certificate that it shows
  */
-public record JoinInformation(String host, Fingerprint fingerprint, Optional<String> token) {
+public record JoinInformation(String host, Fingerprint fingerprint, Optional<Secret> token) {
   private static final String TOKEN = "quorateToken";
   private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -65,7 +66,9 @@ public record JoinInformation(String host, Fingerprint fingerprint, Optional<Str
     return new JoinInformation(
         host,
         Fingerprint.parse(fingerprint),
-        Optional.of(block.path(TOKEN).asString("")).filter(token -> !token.isEmpty()));
+        Optional.of(block.path(TOKEN).asString(""))
+            .filter(token -> !token.isEmpty())
+            .map(Secret::of));
   }
 
   /** The answer of {@code GET /cluster/config/join} itself will do, too. */

@@ -23,7 +23,13 @@ public record JoinTokens(List<Token> tokens) {
    *
    * @param hash of the secret
    */
-  public record Token(String hash, long endsAtSecond) {}
+  public record Token(String hash, long endsAtSecond) {
+    /** Without the hash. */
+    @Override
+    public String toString() {
+      return "join token valid until " + Instant.ofEpochSecond(endsAtSecond);
+    }
+  }
 
   public JoinTokens {
     tokens = List.copyOf(tokens);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
 
 /** The block of text that tells a node where to join, and the tokens in it. */
 class JoinInformationTest {
@@ -52,7 +53,7 @@ class JoinInformationTest {
     JoinInformation read =
         JoinInformation.parse(JoinInformation.text(answer, Optional.of("a secret")));
     assertThat(read.host()).isEqualTo("10.0.1.2");
-    assertThat(read.token()).contains("a secret");
+    assertThat(read.token()).contains(Secret.of("a secret"));
     assertThat(read.toString()).doesNotContain("secret");
   }
 
