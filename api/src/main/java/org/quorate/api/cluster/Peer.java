@@ -31,6 +31,7 @@ import org.quorate.api.rest.RestServer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
+import org.quorate.model.io.ReadLimit;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -165,7 +166,11 @@ final class Peer {
       reach();
       long asked = System.currentTimeMillis();
       long began = System.nanoTime();
-      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+      HttpResponse<String> response =
+          http.send(
+              request,
+              HttpResponse.BodyHandlers.limiting(
+                  HttpResponse.BodyHandlers.ofString(), ReadLimit.DEFAULT.maxBytes()));
       read(response, asked, (System.nanoTime() - began) / 1_000_000);
       return response;
     } catch (SSLHandshakeException untrusted) {

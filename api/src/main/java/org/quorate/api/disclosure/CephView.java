@@ -22,7 +22,7 @@ public final class CephView {
 
   /** The value of a setting of ceph.conf or of the monitors' database. */
   public static String value(Call call, String name, String value) {
-    if (Redaction.isRoot(call)) {
+    if (call.isRoot()) {
       return value;
     }
     String normal = name.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s_-]+", "_");
@@ -34,7 +34,7 @@ public final class CephView {
 
   /** The text of ceph.conf; comments and continuation lines are omitted. */
   public static String text(Call call, String file) {
-    if (Redaction.isRoot(call)) {
+    if (call.isRoot()) {
       return file;
     }
     StringBuilder shown = new StringBuilder();

@@ -47,7 +47,7 @@ public final class ClusterFileView {
    * @param path below /etc/pve, without links
    */
   public static boolean mayAudit(Call call, String path) {
-    if (Redaction.isRoot(call)) {
+    if (call.isRoot()) {
       return true;
     }
     Matcher guest = GUEST.matcher(path);
@@ -76,7 +76,7 @@ public final class ClusterFileView {
       return Optional.of(text -> GuestView.text(call, text));
     }
     if (PLAIN.matcher(path).matches()) {
-      return Optional.of(text -> Redaction.isRoot(call) ? text : withoutComments(text));
+      return Optional.of(text -> call.isRoot() ? text : withoutComments(text));
     }
     return switch (path) {
       case STORAGES -> Optional.of(text -> storages(call, text));
@@ -90,7 +90,7 @@ public final class ClusterFileView {
     if (!mayAudit(call, notice.file())) {
       return Optional.empty();
     }
-    if (Redaction.isRoot(call) || PLAIN.matcher(notice.file()).matches()) {
+    if (call.isRoot() || PLAIN.matcher(notice.file()).matches()) {
       return Optional.of(notice);
     }
     return Optional.of(

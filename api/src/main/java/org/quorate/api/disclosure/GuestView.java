@@ -30,7 +30,7 @@ public final class GuestView {
 
   /** The text of a configuration file, without lines that the config method does not show. */
   public static String text(Call call, String file) {
-    return Redaction.isRoot(call)
+    return call.isRoot()
         ? file
         : file.lines()
             .flatMap(line -> line(line).stream())
@@ -48,7 +48,7 @@ public final class GuestView {
 
   /** Generated cloud-init data. root@pam gets the hash, to start a custom snippet from the dump. */
   public static String cloudInit(Call call, String generated) {
-    return Redaction.isRoot(call)
+    return call.isRoot()
         ? generated
         : USER_DATA_PASSWORD.matcher(generated).replaceAll("$1\"" + Secret.MASK + "\"");
   }

@@ -18,7 +18,7 @@ public final class InterfacesView {
 
   /** The text with the values of unlisted options masked; root@pam misses only credentials. */
   public static String text(Call call, String file) {
-    return text(Redaction.isRoot(call), file);
+    return text(call.isRoot(), file);
   }
 
   /** The text for a task log, which others than its starter read. */

@@ -76,7 +76,7 @@ public enum OptionView {
           if (lists(key)) {
             shown.put(key, redacted(key, value));
           } else if (!Redaction.isSecretName(key)) {
-            shown.put(key, Redaction.isRoot(call) ? redacted(key, value) : Secret.MASK);
+            shown.put(key, call.isRoot() ? redacted(key, value) : Secret.MASK);
           }
         });
     return shown;

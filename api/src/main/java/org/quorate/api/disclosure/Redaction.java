@@ -1,9 +1,7 @@
 package org.quorate.api.disclosure;
 
 import java.util.regex.Pattern;
-import org.quorate.api.Call;
 import org.quorate.model.Secret;
-import org.quorate.model.UserId;
 
 /** Masks credentials inside values that are otherwise shown. */
 public final class Redaction {
@@ -15,11 +13,6 @@ public final class Redaction {
   private static final Pattern OPTION_SEPARATOR = Pattern.compile("(?<!,),(?!,)");
 
   private Redaction() {}
-
-  /** Whether the caller is root@pam, who can read the files themselves. Its tokens are not. */
-  public static boolean isRoot(Call call) {
-    return call.user().equals(UserId.ROOT);
-  }
 
   /** Whether the name of an option that is on no allow-list suggests a credential. */
   public static boolean isSecretName(String name) {

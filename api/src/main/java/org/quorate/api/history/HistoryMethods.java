@@ -16,7 +16,6 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
-import org.quorate.api.disclosure.Redaction;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.DiscardedMerge;
@@ -59,7 +58,10 @@ public final class HistoryMethods implements MethodSet {
                 .optional("limit", Type.integer(1, 1000), "At most so many changes (default: 20).")
                 .optional("diff", Type.BOOLEAN, "With what each change changed.")
                 .build(),
-            audit,
+            audit.and(
+                Permission.guarded(
+                    "the privilege to read the file's object; root@pam for keys and other files (history.md)",
+                    this::requireFile)),
             this::list),
         new Method(
             Verb.PUT,
@@ -82,27 +84,28 @@ public final class HistoryMethods implements MethodSet {
             call -> status()));
   }
 
+  private void requireFile(Call call) {
+    String path = TreePath.of(call.string("path"), me);
+    if (!ClusterFileView.mayAudit(call, path)) {
+      throw ApiException.denied(
+          "the history of '%s' needs the privilege to read that object, or root@pam"
+              .formatted(Quoted.of(path)));
+    }
+    if (call.flag("diff", false) && ClusterFileView.content(call, path).isEmpty()) {
+      throw ApiException.denied(
+          "differences of '%s' are for root@pam only; omit 'diff'".formatted(Quoted.of(path)));
+    }
+  }
+
   private Object list(Call call) {
     String path = TreePath.of(call.string("path"), me);
     int limit = call.integer("limit", USUAL_LIMIT);
     boolean withDifference = call.flag("diff", false);
-    if (Redaction.isRoot(call)) {
+    if (call.isRoot()) {
       return history.rows(path, limit, withDifference);
-    }
-    if (!ClusterFileView.mayAudit(call, path)) {
-      throw new ApiException(
-          403,
-          "Permission check failed (the history of '%s' needs the privilege to read that object, or root@pam)"
-              .formatted(Quoted.of(path)));
     }
     Optional<UnaryOperator<String>> view =
         withDifference ? ClusterFileView.content(call, path) : Optional.empty();
-    if (withDifference && view.isEmpty()) {
-      throw new ApiException(
-          403,
-          "Permission check failed (differences of '%s' are for root@pam only; omit 'diff')"
-              .formatted(Quoted.of(path)));
-    }
     return history.limitedRows(path, limit, view, other -> ClusterFileView.mayAudit(call, other));
   }
 

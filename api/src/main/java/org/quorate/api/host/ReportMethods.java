@@ -14,7 +14,6 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.api.disclosure.InterfacesView;
-import org.quorate.api.disclosure.Redaction;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
 
@@ -86,7 +85,8 @@ public final class ReportMethods implements MethodSet {
             "/nodes/{node}/report",
             "All about a node, as text for whoever is asked for help.",
             Parameters.none(),
-            Permission.on("/nodes/{node}", "Sys.Audit"),
+            Permission.on("/nodes/{node}", "Sys.Audit")
+                .and(Permission.partial("the sections that other methods show the caller")),
             this::report));
   }
 
@@ -95,7 +95,7 @@ public final class ReportMethods implements MethodSet {
     Optional<UnaryOperator<String>> whole = Optional.of(UnaryOperator.identity());
     file(text, "/etc/os-release", whole);
     // Boot parameters can hold the credentials of a network root disk.
-    file(text, "/proc/cmdline", Redaction.isRoot(call) ? whole : Optional.empty());
+    file(text, "/proc/cmdline", call.isRoot() ? whole : Optional.empty());
     file(text, "/etc/hosts", whole);
     file(text, "/etc/network/interfaces", Optional.of(file -> InterfacesView.text(call, file)));
     for (String file : CLUSTER_FILES) {

@@ -98,7 +98,8 @@ public final class OptionMethods implements MethodSet {
             CLUSTER,
             "The cluster's options that differ from their defaults.",
             Parameters.none(),
-            Permission.anyUser(),
+            Permission.partial(
+                "console, keyboard, language and tag-style; all with Sys.Audit on /"),
             this::datacenter),
         new Method(
             Verb.PUT,

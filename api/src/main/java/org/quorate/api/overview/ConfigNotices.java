@@ -50,7 +50,8 @@ public final class ConfigNotices implements MethodSet {
             "/cluster/quorate/notices",
             "What was skipped, or read with a guess, in the configuration files of /etc/pve.",
             Parameters.none(),
-            Permission.on("/", "Sys.Audit"),
+            Permission.on("/", "Sys.Audit")
+                .and(Permission.partial("notices about objects that the caller may read")),
             call ->
                 all().stream()
                     .flatMap(notice -> ClusterFileView.notice(call, notice).stream())

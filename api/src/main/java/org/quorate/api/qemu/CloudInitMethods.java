@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
@@ -13,6 +15,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.GuestView;
+import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.CloudInit;
 import org.quorate.guest.Guests;
 import org.quorate.model.config.PropertyString;
@@ -52,7 +55,10 @@ final class CloudInitMethods {
             Parameters.builder()
                 .required("type", Type.oneOf("user", "network", "meta"), "Which one")
                 .build(),
-            MAY_LOOK,
+            MAY_LOOK.and(
+                Permission.guarded(
+                    "for a custom snippet, VM.Config.Cloudinit and the right to use the snippet",
+                    this::requireSnippet)),
             this::dump));
   }
 
@@ -72,20 +78,26 @@ final class CloudInitMethods {
   }
 
   /** No other method shows a snippet's content, and snippets often hold credentials. */
-  private Object dump(Call call) throws IOException {
-    String part = call.string("type");
-    String custom = guests.config(call.vmid()).get("cicustom").orElse("");
-    String snippet = PropertyString.parse(custom, "user").asMap().get(part);
-    if (snippet == null) {
-      return GuestView.cloudInit(call, guests.cloudInit().text(call.vmid(), part));
+  private void requireSnippet(Call call) throws IOException {
+    Optional<String> snippet = snippet(call);
+    if (snippet.isPresent()) {
+      String guest = "/vms/" + call.vmid();
+      if (!call.may(guest, "VM.Config.Cloudinit")) {
+        throw ApiException.denied(guest + ", VM.Config.Cloudinit");
+      }
+      VolumeRights.require(call, VolumeId.parse(snippet.get()), new VolumeRights.Use.Snippet());
     }
-    call.require("/vms/" + call.vmid(), "VM.Config.Cloudinit");
-    call.require(
-        "/storage/" + VolumeId.parse(snippet).storage(),
-        "Datastore.AllocateSpace",
-        "Datastore.AllocateTemplate",
-        "Datastore.Allocate");
-    return guests.cloudInit().text(call.vmid(), part);
+  }
+
+  private Optional<String> snippet(Call call) throws IOException {
+    String custom = guests.config(call.vmid()).get("cicustom").orElse("");
+    return Optional.ofNullable(
+        PropertyString.parse(custom, "user").asMap().get(call.string("type")));
+  }
+
+  private Object dump(Call call) throws IOException {
+    String text = guests.cloudInit().text(call.vmid(), call.string("type"));
+    return snippet(call).isPresent() ? text : GuestView.cloudInit(call, text);
   }
 
   private @Nullable Object update(Call call) throws IOException, InterruptedException {

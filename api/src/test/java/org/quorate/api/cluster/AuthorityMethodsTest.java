@@ -210,7 +210,10 @@ class AuthorityMethodsTest {
         new UserFiles(
             new Tree(directory, Tree.LIMIT), (file, edit) -> edit.call(), InstantSource.system());
     return new Sessions(
-        new TicketKeyFiles(directory), users, new ApiTokens(users, () -> false), InstantSource.system());
+        new TicketKeyFiles(directory),
+        users,
+        new ApiTokens(users, () -> false),
+        InstantSource.system());
   }
 
   private interface Work {

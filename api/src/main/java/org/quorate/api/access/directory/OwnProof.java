@@ -15,6 +15,7 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.quorate.model.io.ReadLimit;
 
 /** A certificate and its key, PEM files of the host, for servers that ask who calls. */
 record OwnProof(Path certificate, Path key) {
@@ -29,7 +30,8 @@ record OwnProof(Path certificate, Path key) {
           read(key),
           IN_MEMORY,
           CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(certificate)))
+              .generateCertificates(
+                  new ByteArrayInputStream(ReadLimit.DEFAULT.readBytes(certificate)))
               .toArray(new Certificate[0]));
       KeyManagerFactory factory =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

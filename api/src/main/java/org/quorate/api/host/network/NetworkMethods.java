@@ -69,7 +69,7 @@ public final class NetworkMethods implements MethodSet {
                         "include_sdn"),
                     "Only these")
                 .build(),
-            Permission.anyUser(),
+            Permission.partial("pending changes with Sys.Audit or Sys.Modify on /nodes/{node}"),
             this::list),
         get(
             ALL + "/{iface}",

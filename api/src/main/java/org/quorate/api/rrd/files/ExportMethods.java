@@ -25,7 +25,6 @@ import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
-import org.quorate.api.disclosure.Redaction;
 import org.quorate.model.NodeName;
 
 /** {@code /cluster/metrics/export}: all figures at once, for programs that fetch them. */
@@ -85,13 +84,16 @@ public final class ExportMethods implements MethodSet {
                     Type.integer(0, Long.MAX_VALUE / 2),
                     "Only later ones, in seconds since 1970")
                 .build(),
-            Permission.on("/", "Sys.Audit"),
+            Permission.on("/", "Sys.Audit")
+                .and(
+                    Permission.partial(
+                        "the figures of what the caller sees in /cluster/resources")),
             call -> Map.of("data", visible(call, points(call)))));
   }
 
   /** The figures of what the caller sees in {@code /cluster/resources}. */
   private static List<Object> visible(Call call, List<Object> points) {
-    if (Redaction.isRoot(call)) {
+    if (call.isRoot()) {
       return points;
     }
     Map<String, Boolean> known = new HashMap<>();
