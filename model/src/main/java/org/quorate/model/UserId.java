@@ -1,8 +1,8 @@
 package org.quorate.model;
 
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -23,6 +23,8 @@ public record UserId(String name, String realm, String token) {
 
   /** Begins an escaped byte in {@link #toHeaderText}. No user id contains it. */
   private static final char ESCAPE = '/';
+
+  private static final Pattern ESCAPED = Pattern.compile(ESCAPE + "([0-9A-F]{2})");
 
   /** Not allowed in a cookie (RFC 6265, 4.1.1), or decoded on the way. */
   private static final String UNSAFE_IN_HEADERS = "%\",;\\";
@@ -69,14 +71,17 @@ public record UserId(String name, String realm, String token) {
     if (text.indexOf(ESCAPE) < 0) {
       return parse(text);
     }
-    String decoded;
-    try {
-      decoded =
-          URLDecoder.decode(text.replace("+", "%2B").replace(ESCAPE, '%'), StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException malformed) {
-      throw refused(text);
-    }
-    UserId user = parse(decoded);
+    // Escaped text is ASCII, so each character that results stands for one byte.
+    String bytes =
+        ESCAPED
+            .matcher(text)
+            .replaceAll(
+                hex ->
+                    Matcher.quoteReplacement(
+                        Character.toString(HexFormat.fromHexDigits(hex.group(1)))));
+    UserId user =
+        parse(new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
+
     if (!user.toHeaderText().equals(text)) {
       throw refused(text);
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.api.ApiException;
 import org.quorate.api.access.files.UserFiles;
+import org.quorate.api.access.removal.RemovedUsers;
 import org.quorate.model.UserId;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -15,6 +15,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.access.directory.RealmFile;
 import org.quorate.api.access.factors.SecondFactors;
 import org.quorate.api.access.files.UserFiles;
+import org.quorate.api.access.removal.RemovedUsers;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.model.Secret;

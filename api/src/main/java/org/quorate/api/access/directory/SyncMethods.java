@@ -10,8 +10,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.RemovedUsers;
 import org.quorate.api.access.files.UserFiles;
+import org.quorate.api.access.removal.RemovedUsers;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Section;
 

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,10 +20,13 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
 import org.quorate.api.access.AclMethods;
+import org.quorate.api.access.FactorMethods;
 import org.quorate.api.access.GroupMethods;
 import org.quorate.api.access.PveRealm;
+import org.quorate.api.access.Realms;
 import org.quorate.api.access.RoleMethods;
 import org.quorate.api.access.UserMethods;
+import org.quorate.api.access.factors.SecondFactors;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.config.Section;
@@ -42,7 +46,7 @@ class ManyUsersTest {
   @TempDir private Path etcPve;
 
   @ParameterizedTest
-  @ValueSource(strings = {"users", "groups", "acl", "permissions", "delete role", "sync"})
+  @ValueSource(strings = {"users", "groups", "acl", "permissions", "tfa", "delete role", "sync"})
   void fourTimesTheUsersAreAboutFourTimesTheWork(String operation) throws IOException {
     allocatedBytes(operation, 10); // Loads the classes.
     long few = allocatedBytes(operation, FEW);
@@ -53,7 +57,9 @@ class ManyUsersTest {
     StringBuilder text = new StringBuilder("role:R:VM.Audit:\n");
     Map<String, Map<String, String>> newUsers = new TreeMap<>();
     Map<String, Set<String>> newGroups = new TreeMap<>();
+    StringJoiner factors = new StringJoiner(",", "{", "}");
     for (int i = 0; i < count; i++) {
+      factors.add("\"u" + i + "@co\":[{\"type\":\"recovery\",\"codes\":[]}]");
       text.append(
           "user:u#@co:1:0:\ntoken:u#@co!t:0:1:\nacl:1:/vms/1#:u#@co:R:\ngroup:g#-co:u#@co::\n"
               .replace("#", Integer.toString(i)));
@@ -61,12 +67,19 @@ class ManyUsersTest {
       newGroups.put("h" + i, Set.of("n" + i));
     }
     Files.writeString(etcPve.resolve("user.cfg"), text);
+    Files.createDirectories(etcPve.resolve("priv"));
+    Files.writeString(etcPve.resolve("priv/quorate-tfa.json"), factors.toString());
     try (Tree tree = new Tree(etcPve, Tree.LIMIT)) {
       UserFiles users = new UserFiles(tree, (file, edit) -> edit.call(), InstantSource.system());
+      PveRealm pve = new PveRealm(users);
       MethodTable table =
           new MethodTable(
               List.of(
-                  new UserMethods(users, new PveRealm(users)),
+                  new UserMethods(users, pve),
+                  new FactorMethods(
+                      users,
+                      new SecondFactors(users, InstantSource.system()),
+                      new Realms(pve, pve, new DirectoryRealm(new RealmFile(users)))),
                   new GroupMethods(users),
                   new RoleMethods(users),
                   new AclMethods(users)),

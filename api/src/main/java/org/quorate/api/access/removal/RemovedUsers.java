@@ -1,4 +1,4 @@
-package org.quorate.api.access;
+package org.quorate.api.access.removal;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,8 +12,11 @@ import org.quorate.model.UserId;
 
 /** Makes sure that no credential of a removed user works for a new user of the same name. */
 public final class RemovedUsers {
-  /** After this time every ticket from before a removal has expired. */
-  private static final long KEPT_SECONDS = Tickets.LIFE_SECONDS + Tickets.GRACE_SECONDS;
+  /** A day: far longer than a ticket lives, even with the nodes' clocks apart. */
+  private static final long KEPT_SECONDS = 24 * 3600;
+
+  /** The realm whose passwords are in {@link SecretFile#PASSWORDS}. */
+  private static final String PASSWORD_REALM = "pve";
 
   private RemovedUsers() {}
 
@@ -25,7 +28,7 @@ public final class RemovedUsers {
     revokeTickets(files, users);
     Set<String> names =
         users.stream()
-            .filter(user -> user.realm().equals(PveRealm.NAME))
+            .filter(user -> user.realm().equals(PASSWORD_REALM))
             .map(UserId::name)
             .collect(Collectors.toSet());
     files.forget(SecretFile.PASSWORDS, (name, hash) -> names.contains(name));
@@ -57,7 +60,7 @@ public final class RemovedUsers {
   }
 
   /** The earliest issue time of a valid ticket of this user, in seconds since 1970. */
-  static long ticketsValidFrom(UserFiles files, UserId user) {
+  public static long ticketsValidFrom(UserFiles files, UserId user) {
     return files
         .secret(SecretFile.REVOKED_TICKETS, user.toString())
         .map(text -> time(text) + 1)
