@@ -26,17 +26,16 @@ import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
-import org.quorate.guest.qemu.Image;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
-import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.Receiving;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
@@ -69,7 +68,7 @@ public final class Backups {
   public record Wish(StorageId storage, String compression, long bytesPerSecond) {}
 
   /** A disk that is saved. */
-  private record Disk(String key, Volume volume, String address, boolean seen) {}
+  private record Disk(String key, Volume volume, Image image, boolean seen) {}
 
   /**
    * Saves a guest's configuration and disks as they are at one moment.
@@ -150,8 +149,7 @@ public final class Backups {
               .orElseThrow(() -> new Refused(drive.key() + ": '" + id + "' does not exist"));
       new VolumeChains(at.storages()).require(VolumeChains.Operation.BACK_UP, id);
       progress.line("include disk '" + drive.key() + "' '" + id + "' " + volume.size());
-      at.storages().activate(id);
-      disks.add(new Disk(drive.key(), volume, at.storages().address(id), drive.bus().isGuests()));
+      disks.add(new Disk(drive.key(), volume, at.storages().open(id), drive.bus().isGuests()));
     }
     return disks;
   }
@@ -163,8 +161,7 @@ public final class Backups {
     try (StorageDaemon daemon = StorageDaemon.start(at.settings().run())) {
       if (at.process(vmid).isEmpty()) {
         for (Disk disk : disks) {
-          write(
-              daemon.blocks(), opened(daemon, disk, disk.address()), disk, wish, target, progress);
+          write(daemon.blocks(), opened(daemon, disk, disk.image()), disk, wish, target, progress);
         }
         return;
       }
@@ -183,7 +180,13 @@ public final class Backups {
             }
           } else {
             String copy = requireNonNull(aside.get(disk.key())).path().toString();
-            write(daemon.blocks(), opened(daemon, disk, copy), disk, wish, target, progress);
+            write(
+                daemon.blocks(),
+                opened(daemon, disk, disk.image().copiedTo(copy)),
+                disk,
+                wish,
+                target,
+                progress);
           }
         }
         // A fleecing image that lost a write may have supplied wrong blocks.
@@ -234,36 +237,27 @@ public final class Backups {
 
   /** Copies a disk that a program has open, which writes nothing at the moment. */
   private static void copy(Disk disk, Receiving to) throws IOException, InterruptedException {
-    if (disk.address().startsWith("/")) {
-      try (InputStream in = Files.newInputStream(Path.of(disk.address()))) {
+    if (disk.image().isLocal()) {
+      try (InputStream in = Files.newInputStream(Path.of(disk.image().address()))) {
         in.transferTo(to.out());
       }
       return;
     }
     String format = disk.volume().format().word();
     List<String> argv = new ArrayList<>(List.of("qemu-img", "convert", "-U", "-f", format));
-    argv.addAll(List.of("-O", format, disk.address(), to.path().toString()));
+    argv.addAll(List.of("-O", format, disk.image().fileName(), to.path().toString()));
     Program.Result result = Program.run(argv, STATE_COPY_TIMEOUT);
     if (result.exitCode() != 0) {
       throw new IOException(disk.key() + " could not be copied: " + result.errors());
     }
   }
 
-  private static String opened(StorageDaemon daemon, Disk disk, String address)
+  private static String opened(StorageDaemon daemon, Disk disk, Image image)
       throws IOException, InterruptedException {
-    DiskFormat format = disk.volume().format();
-    daemon
-        .blocks()
-        .add(
-            Map.of(
-                "driver",
-                format.word(),
-                "node-name",
-                disk.key(),
-                "read-only",
-                true,
-                "file",
-                new Image(address, format).layer(false)));
+    Map<String, Object> node = image.node();
+    node.put("node-name", disk.key());
+    node.put("read-only", true);
+    daemon.blocks().add(node);
     return disk.key();
   }
 

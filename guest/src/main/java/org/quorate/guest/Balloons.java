@@ -1,7 +1,6 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,6 +17,7 @@ import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +39,7 @@ final class Balloons {
 
   /** One look at the host and at the guests that lend. */
   synchronized void look(int target) throws IOException, InterruptedException {
-    String meminfo = Files.readString(Path.of("/proc/meminfo"));
+    String meminfo = ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo"));
     Matcher total = TOTAL.matcher(meminfo);
     if (!total.find()) {
       return;

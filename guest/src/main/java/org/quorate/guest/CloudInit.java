@@ -1,6 +1,7 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -14,15 +15,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.quorate.guest.cloudinit.Seed;
 import org.quorate.guest.cloudinit.SeedDrive;
+import org.quorate.guest.config.CustomCloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
-import org.quorate.guest.qemu.Image;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
-import org.quorate.model.config.PropertyString;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -33,6 +34,9 @@ public final class CloudInit {
       Pattern.compile(
           "ci(user|password|type|custom|upgrade)|ipconfig[0-9]+|nameserver|searchdomain|sshkeys"
               + "|name|net[0-9]+");
+
+  /** For all snippets of a guest together, which must fit on its drive of 4 MiB. */
+  private static final ReadLimit SNIPPETS = ReadLimit.mebibytes(3);
 
   private final Workplace at;
 
@@ -115,8 +119,7 @@ public final class CloudInit {
         write(vmid, config);
         for (Drive drive : drives) {
           VolumeId volume = drive.volume().orElseThrow();
-          String path = at.storages().address(volume);
-          qemu.medium(drive.key(), Optional.of(new Image(path, DirectoryLayout.format(volume))));
+          qemu.medium(drive.key(), Optional.of(at.storages().image(volume)));
         }
       }
       note(vmid, config);
@@ -145,11 +148,7 @@ public final class CloudInit {
         if (!at.storages().definition(volume.storage()).isDirectory()) { // a file is rewritten
           at.storages().activate(volume);
         }
-        SeedDrive.write(
-            seed(vmid, config),
-            at.settings().run(),
-            at.storages().address(volume),
-            DirectoryLayout.format(volume));
+        SeedDrive.write(seed(vmid, config), at.settings().run(), at.storages().image(volume));
       }
     }
   }
@@ -171,7 +170,7 @@ public final class CloudInit {
   private Optional<SortedMap<String, String>> noted(VmId vmid) throws IOException {
     Path file = Path.of(at.files().seed(vmid));
     return Files.exists(file)
-        ? Optional.of(read(VmConfig.parse(Files.readAllBytes(file))))
+        ? Optional.of(read(VmConfig.parse(ReadLimit.DEFAULT.readBytes(file))))
         : Optional.empty();
   }
 
@@ -188,20 +187,26 @@ public final class CloudInit {
   /** The texts that the administrator wrote: {@code user=local:snippets/user.yml,network=…}. */
   private Map<String, String> custom(VmConfig config) throws IOException {
     Map<String, String> texts = new HashMap<>();
-    PropertyString custom = PropertyString.parse(config.get("cicustom").orElse(""), "user");
-    for (Map.Entry<String, String> part : custom.asMap().entrySet()) {
-      Path file = at.storages().path(VolumeId.parse(part.getValue()));
-      if (!Seed.PARTS.contains(part.getKey()) || !Files.isReadable(file)) {
+    long bytes = 0;
+    for (var part : CustomCloudInit.parse(config.get("cicustom").orElse("")).entrySet()) {
+      VolumeId snippet = part.getValue();
+      Path file = at.storages().path(snippet);
+      if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
         throw new Refused(
-            "cicustom: "
-                + (Files.isReadable(file)
-                    ? "'" + part.getKey() + "' is no part"
-                    : "'" + file + "' cannot be read")
-                + ": use "
-                + String.join("=, ", Seed.PARTS)
-                + "=STORAGE:snippets/FILE");
+            "cicustom: '%s' cannot be read: put it at '%s', or name another snippet"
+                .formatted(snippet, file));
       }
-      texts.put(part.getKey(), Files.readString(file));
+      bytes += Files.size(file);
+      if (bytes > SNIPPETS.maxBytes()) {
+        throw new Refused(
+            "cicustom: '%s' is too large: the limit for a VM's snippets together is %s. Shorten it, or let cloud-init download the data"
+                .formatted(snippet, SNIPPETS));
+      }
+      try {
+        texts.put(part.getKey(), SNIPPETS.readString(file));
+      } catch (CharacterCodingException binary) {
+        throw new Refused("cicustom: '" + snippet + "' is not UTF-8 text: save it as UTF-8");
+      }
     }
     return texts;
   }

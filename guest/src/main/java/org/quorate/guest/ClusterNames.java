@@ -2,7 +2,6 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -16,6 +15,7 @@ import org.quorate.guest.qemu.PciPart;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 
 /** What the names that guests' options may use mean on a node. */
 final class ClusterNames {
@@ -39,7 +39,7 @@ final class ClusterNames {
 
   private String text(String file) throws IOException {
     try {
-      return Files.readString(at.settings().nodes().resolveSibling(file));
+      return ReadLimit.DEFAULT.readString(at.settings().nodes().resolveSibling(file));
     } catch (NoSuchFileException none) {
       return "";
     }

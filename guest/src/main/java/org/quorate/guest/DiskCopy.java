@@ -21,7 +21,7 @@ import org.quorate.storage.QcowHeader;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots.RawImage;
-import org.quorate.storage.iscsi.IscsiUrl;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Kind;
 import org.quorate.storage.process.Whole;
@@ -96,20 +96,20 @@ final class DiskCopy {
     Optional<RawImage> separate =
         snapshot.isEmpty() ? Optional.empty() : new DiskSnapshots(at).of(id).open(snapshot.get());
     if (separate.isPresent()) {
-      RawImage image = separate.get();
-      return new Source(List.of("-f", "raw", image.address()), image.size(), image);
+      RawImage raw = separate.get();
+      return new Source(List.of("-f", "raw", raw.address()), raw.size(), raw);
     }
     boolean opened = false;
     try {
-      at.storages().activate(id);
+      Image image = at.storages().open(id);
       Optional<Source> grown =
-          snapshot.isEmpty() ? Optional.empty() : grownSince(volume, snapshot.get());
+          snapshot.isEmpty() ? Optional.empty() : grownSince(volume, image, snapshot.get());
       if (grown.isPresent()) {
         return grown.get();
       }
       List<String> arguments = new ArrayList<>(List.of("-f", volume.format().word()));
       snapshot.ifPresent(name -> arguments.addAll(List.of("-l", "snapshot.name=" + name)));
-      arguments.add(IscsiUrl.forQemuImg(at.storages().address(id)));
+      arguments.add(image.fileName());
       Source source = new Source(arguments, virtualSize(volume), () -> deactivate(at, id));
       opened = true;
       return source;
@@ -121,8 +121,9 @@ final class DiskCopy {
   }
 
   /** A snapshot inside a qcow2 file that has grown since; empty when it has not. */
-  private Optional<Source> grownSince(Volume volume, String snapshot) throws IOException {
-    String address = at.storages().address(volume.id());
+  private Optional<Source> grownSince(Volume volume, Image image, String snapshot)
+      throws IOException {
+    String address = image.address();
     if (volume.format() != DiskFormat.QCOW2 || !address.startsWith("/")) {
       return Optional.empty();
     }
@@ -132,7 +133,8 @@ final class DiskCopy {
     if (then.bytes() >= now) {
       return Optional.empty();
     }
-    InternalSnapshot cut = InternalSnapshot.open(file, snapshot, then.bytes(), at.settings().run());
+    InternalSnapshot cut =
+        InternalSnapshot.open(image, snapshot, then.bytes(), at.settings().run());
     return Optional.of(new Source(cut.arguments(), then, cut));
   }
 
@@ -165,16 +167,15 @@ final class DiskCopy {
    */
   void fill(String key, List<String> image, Volume made, Progress progress)
       throws IOException, InterruptedException {
-    at.storages().activate(made.id());
-    String target = at.storages().address(made.id());
+    Image target = at.storages().open(made.id());
     List<String> arguments = new ArrayList<>(List.of("-p", "-n", "-O", made.format().word()));
     arguments.addAll(limited(bytesPerSecond));
     if (at.storages().allocatesZeroed(made.id().storage())) {
       arguments.add("--target-is-zero");
     }
     arguments.addAll(image);
-    arguments.add(IscsiUrl.forQemuImg(target));
-    try (DurableWrites writes = DurableWrites.toNew(target)) {
+    arguments.add(target.fileName());
+    try (DurableWrites writes = DurableWrites.toNew(target.address())) {
       writes.run("convert", arguments, percent(key, progress));
     } catch (IOException failed) {
       throw notCopied(key, failed);

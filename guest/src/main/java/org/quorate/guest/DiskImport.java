@@ -18,7 +18,6 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
 import org.quorate.storage.image.ForeignImage;
-import org.quorate.storage.iscsi.IscsiUrl;
 import org.quorate.storage.usage.VolumeUsage;
 
 /** Disks that come to a guest from elsewhere, or that it has without knowing. */
@@ -109,9 +108,7 @@ public final class DiskImport {
             .create(to.storage(), owner, VolumeName.of(owner, name), format, source.size());
     boolean done = false;
     try {
-      at.storages().activate(from);
-      List<String> image =
-          List.of("-f", source.format().word(), IscsiUrl.forQemuImg(at.storages().address(from)));
+      List<String> image = at.storages().open(from).arguments();
       new DiskCopy(at).fill(from.toString(), image, made, progress);
       progress.line("copied '" + from + "' to '" + made.id() + "', " + made.size());
       done = true;

@@ -15,13 +15,12 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.diskmove.Switchover;
 import org.quorate.guest.diskmove.Switchover.Outcome;
 import org.quorate.guest.qemu.BlockNode;
-import org.quorate.guest.qemu.Image;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.process.Whole;
 
@@ -87,7 +86,7 @@ final class DiskMove {
         drive.key() + ": copying '" + old.id() + "' to '" + made.id() + "', " + old.size());
     String own =
         blocks.top(drive.key()).orElseThrow(() -> new IOException("the VM has no " + drive.key()));
-    Image image = new Image(at.storages().address(made.id()), wanted);
+    Image image = at.storages().image(made.id());
     boolean equal = false;
     try {
       blocks.add(BlockNode.of(drive, image, fresh));
@@ -208,8 +207,7 @@ final class DiskMove {
    */
   private String switchOver(VolumeId copy) throws IOException, InterruptedException {
     String address = at.storages().address(copy);
-    Map<String, Object> node =
-        BlockNode.of(drive, new Image(address, DirectoryLayout.format(copy)), fresh);
+    Map<String, Object> node = BlockNode.of(drive, at.storages().image(copy), fresh);
     AtomicReference<String> error = new AtomicReference<>("");
     try (DurableWrites writes = DurableWrites.toExisting(address)) {
       error.set(flushError(writes, node)); // most of it while the guest still runs

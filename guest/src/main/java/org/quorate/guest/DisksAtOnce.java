@@ -23,6 +23,7 @@ import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
 
 /**
  * A guest's disks as they were at one moment, whether it runs or not. While a stopped guest's are
@@ -90,7 +91,7 @@ final class DisksAtOnce implements AutoCloseable {
         }
         if (guest.isEmpty()) {
           activated.add(disk.volume().id());
-          open(disk, at.storages().path(disk.volume().id()));
+          open(disk, at.storages().image(disk.volume().id()));
         }
       }
       opened = true;
@@ -119,16 +120,9 @@ final class DisksAtOnce implements AutoCloseable {
     return running;
   }
 
-  private void open(Disk disk, Path path) throws IOException, InterruptedException {
+  private void open(Disk disk, Image image) throws IOException, InterruptedException {
     boolean readOnly = isReadOnly(disk);
-    Map<String, Object> file =
-        Map.of(
-            "driver",
-            Files.isRegularFile(path) ? "file" : "host_device",
-            "filename",
-            path.toString());
-    Map<String, Object> node =
-        new HashMap<>(Map.of("driver", disk.volume().format().word(), "file", file));
+    Map<String, Object> node = image.node();
     if (readOnly) {
       // Hides the bitmaps stored in the image, which can be neither updated nor removed.
       node = new HashMap<>(Map.of("driver", "raw", "file", node));
@@ -233,7 +227,7 @@ final class DisksAtOnce implements AutoCloseable {
     }
     for (Disk disk : disks) {
       if (!disk.seen()) {
-        open(disk, beside(disk));
+        open(disk, at.storages().image(disk.volume().id()).copiedTo(beside(disk).toString()));
       }
     }
   }

@@ -47,11 +47,8 @@ final class GuestChange {
     Workplace.requireUnlocked(vmid, config, wanted.ignoreLock());
     GuestEdit.requireKnown(config, wanted.delete());
     GuestEdit.requireKnown(config, wanted.revert());
-    for (String key : wanted.delete()) {
-      Protection.requireRemovable(
-          vmid, config, GuestDisks.disk(vmid, config.values(), key).stream().toList());
-    }
     SortedMap<String, String> values = edit.checked(vmid, wanted.set());
+    Protection.requireDisksKept(vmid, config, wanted.delete(), values);
     boolean running = at.process(vmid).isPresent();
     SortedSet<VolumeId> freed = new TreeSet<>();
     NewDisks fresh = NewDisks.of(at, vmid);

@@ -56,6 +56,12 @@ final class GuestEdit {
     for (Drive drive : Drive.in(values)) {
       check(vmid, drive);
     }
+    values.forEach(
+        (key, value) -> {
+          if (key.startsWith("unused")) {
+            GuestDisks.volumeOf(value).ifPresent(VolumeId::requireDrive);
+          }
+        });
     return values;
   }
 
@@ -74,6 +80,7 @@ final class GuestEdit {
       new ImportSources(at).check(drive);
     }
     if (volume.isPresent()) {
+      volume.get().requireDrive();
       if (volume.get().owner().filter(owner -> !owner.equals(vmid)).isPresent()) {
         throw new InvalidInput(
             drive.key() + ": volume '" + volume.get() + "' belongs to another VM");

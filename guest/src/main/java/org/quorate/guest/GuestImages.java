@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.config.Drive;
-import org.quorate.guest.qemu.Image;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 
 /** Where the disks of a guest's drives are on this node. */
@@ -78,8 +78,11 @@ final class GuestImages {
           images.put(drive.key(), image.get());
           obstacle(drive, image.get()).ifPresent(missing::add);
         }
-      } catch (InvalidInput unknown) {
-        VolumeId volume = drive.volume().orElseThrow(() -> unknown);
+      } catch (InvalidInput | IOException unknown) {
+        if (drive.volume().isEmpty()) {
+          throw unknown;
+        }
+        VolumeId volume = drive.volume().get();
         missing.add(drive.key() + ": " + unknown.getMessage());
         images.put(drive.key(), new Image(volume.toString(), DirectoryLayout.format(volume)));
       } catch (Refused never) {
@@ -93,13 +96,12 @@ final class GuestImages {
   private Optional<Image> expected(Drive drive) throws IOException {
     if (drive.volume().isPresent()) {
       VolumeId volume = drive.volume().get();
-      return Optional.of(
-          new Image(storages.address(volume), DirectoryLayout.format(volume), locked));
+      return Optional.of(storages.image(volume).withLocks(locked));
     }
     if (drive.newDisk().isPresent()) {
       throw new Refused(drive.key() + ": disk '" + drive + "' was never allocated: set it anew");
     }
-    return drive.device().map(device -> new Image(device, DiskFormat.RAW, locked));
+    return drive.device().map(device -> new Image(device, DiskFormat.RAW).withLocks(locked));
   }
 
   private static Optional<String> obstacle(Drive drive, Image image) {

@@ -26,6 +26,7 @@ import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
@@ -167,7 +168,8 @@ final class GuestStart {
       state = SavedState.read(file.path());
     }
     Set<String> missing =
-        CpuFlags.missing(state.cpuFlags(), CpuFlags.of(Files.readString(Path.of("/proc/cpuinfo"))));
+        CpuFlags.missing(
+            state.cpuFlags(), CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))));
     if (!missing.isEmpty()) {
       throw new Refused(
           "the VM was suspended on a node whose CPU has "

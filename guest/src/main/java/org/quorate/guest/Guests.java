@@ -1,7 +1,6 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.node.Storages;
 
@@ -515,7 +515,7 @@ public final class Guests {
   /** The certificate of the cluster's authority, for viewers; empty when there is none. */
   public String authority() {
     try {
-      return Files.readString(at.settings().nodes().resolveSibling("pve-root-ca.pem"));
+      return ReadLimit.DEFAULT.readString(at.settings().nodes().resolveSibling("pve-root-ca.pem"));
     } catch (IOException none) {
       return "";
     }

@@ -28,6 +28,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.local.LocalSocket;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
@@ -149,7 +150,7 @@ final class Hibernation {
       long modules = hardware.arrangement().dimms().stream().mapToLong(m -> (long) m << 20).sum();
       Set<String> flags =
           hardware.kvm() && Hardware.hostCpu(argv)
-              ? CpuFlags.of(Files.readString(Path.of("/proc/cpuinfo")))
+              ? CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo")))
               : Set.of();
       DiskSize size = new DiskSize(hardware.memoryKibibytes() * 1024 + modules + BESIDE_MEMORY);
       String own = "vm-" + vmid + "-state-" + name;

@@ -11,14 +11,13 @@ import org.quorate.guest.hotplug.HotChange;
 import org.quorate.guest.hotplug.Parts;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.hotplug.qmp.PluggingQemu;
-import org.quorate.guest.qemu.Image;
 import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
-import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
 
 /** Carries changes out in a guest that runs. */
 final class HotPlug {
@@ -131,7 +130,6 @@ final class HotPlug {
   }
 
   private Image image(VolumeId volume) throws IOException {
-    at.storages().activate(volume);
-    return new Image(at.storages().address(volume), DirectoryLayout.format(volume));
+    return at.storages().open(volume);
   }
 }

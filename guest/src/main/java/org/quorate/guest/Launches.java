@@ -19,14 +19,15 @@ import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.PciLending;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.Host;
-import org.quorate.guest.qemu.Image;
 import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.image.Image;
 
 /** How guests are started on this node: their options, disks and devices as they are here. */
 final class Launches {
@@ -126,7 +127,7 @@ final class Launches {
       obstacles.add(String.valueOf(wrong.getMessage()));
     }
     long wanted = config.get().get("memory").map(Memory::parse).orElse(Memory.DEFAULT).mebibytes();
-    long free = freeMebibytes(Files.readString(Path.of("/proc/meminfo")));
+    long free = freeMebibytes(ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo")));
     if (running && wanted > free) {
       obstacles.add(
           "it has "

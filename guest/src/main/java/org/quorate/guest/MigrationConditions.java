@@ -1,7 +1,6 @@
 package org.quorate.guest;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,6 +23,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
@@ -200,7 +200,8 @@ public final class MigrationConditions {
   public SortedMap<String, Set<String>> cpuFlags() throws IOException {
     SortedMap<String, Set<String>> nodes = new TreeMap<>();
     nodes.put(
-        at.settings().node().value(), CpuFlags.of(Files.readString(Path.of("/proc/cpuinfo"))));
+        at.settings().node().value(),
+        CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))));
     for (NodeName node : others()) {
       try {
         nodes.put(node.value(), cluster.target(node).cpuFlags());
@@ -396,7 +397,8 @@ public final class MigrationConditions {
       return;
     }
     Set<String> missing =
-        CpuFlags.missing(CpuFlags.of(Files.readString(Path.of("/proc/cpuinfo"))), there);
+        CpuFlags.missing(
+            CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))), there);
     if (!missing.isEmpty()) {
       throw new Refused(
           "VM "

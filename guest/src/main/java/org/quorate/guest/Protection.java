@@ -1,17 +1,17 @@
 package org.quorate.guest;
 
 import java.util.Collection;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.storage.VolumeId;
 
 /** The option {@code protection}, which disables removing a VM and its disks (qm(1)). */
 final class Protection {
-  private static final Pattern CLOUD_INIT =
-      Pattern.compile("(.*/)?vm-[0-9]+-cloudinit(\\.[a-z0-9]+)?");
-
   private Protection() {}
 
   /**
@@ -21,6 +21,49 @@ final class Protection {
     if (config.isProtected()) {
       throw new Refused(
           "VM " + vmid + " is protected: set its option 'protection' to 0 to " + action);
+    }
+  }
+
+  /**
+   * Refuses a change that takes a disk out of a protected guest's option, by deleting the option or
+   * by giving it another volume. The stored configuration counts, so the same change cannot lift
+   * the protection.
+   *
+   * @param set the new values, checked
+   */
+  static void requireDisksKept(
+      VmId vmid, VmConfig config, Collection<String> delete, Map<String, String> set) {
+    if (!config.isProtected()) {
+      return;
+    }
+    config
+        .values()
+        .forEach(
+            (key, value) -> {
+              Optional<String> disk = disk(key, value);
+              boolean replaced = set.containsKey(key) && !disk(key, set.get(key)).equals(disk);
+              if (disk.isPresent() && (delete.contains(key) || replaced)) {
+                requireOff(vmid, config, "remove its disk '" + disk.get() + "'");
+              }
+            });
+  }
+
+  /** The volume or host device of a hard disk or an unused disk; empty for other options. */
+  private static Optional<String> disk(String key, String value) {
+    if (key.matches("unused[0-9]+")) {
+      return GuestDisks.volumeOf(value)
+          .filter(volume -> !Drive.isSeedVolume(volume))
+          .map(volume -> volume.own().toString());
+    }
+    return GuestDisks.drive(key, value)
+        .filter(drive -> !drive.cdrom() && !drive.isSeed())
+        .flatMap(drive -> drive.volume().map(id -> id.own().toString()).or(drive::device));
+  }
+
+  /** The options of a snapshot that a guest is rolled back to: a rollback lifts no protection. */
+  static void keepInRollback(VmConfig config, Map<String, String> snapshot) {
+    if (config.isProtected()) {
+      snapshot.put("protection", Flag.text(true));
     }
   }
 
@@ -38,9 +81,7 @@ final class Protection {
    * snapshot or its resume; a cloud-init drive is generated.
    */
   static boolean covers(VmConfig config, VolumeId volume) {
-    return config.isProtected()
-        && !CLOUD_INIT.matcher(volume.name()).matches()
-        && !isSavedMemory(config, volume);
+    return config.isProtected() && !Drive.isSeedVolume(volume) && !isSavedMemory(config, volume);
   }
 
   private static boolean isSavedMemory(VmConfig config, VolumeId volume) {

@@ -10,11 +10,10 @@ import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qemu.BlockNode;
-import org.quorate.guest.qemu.Image;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
-import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
 
 /** New disks of stopped guests, to which the guests' nodes write over NBD with TLS. */
 final class ReceivedDisks {
@@ -45,8 +44,7 @@ final class ReceivedDisks {
       int port = exports.listen(address, Mirrors.TLS);
       for (Drive drive : drives) {
         VolumeId volume = drive.volume().orElseThrow();
-        at.storages().activate(volume);
-        Image image = new Image(at.storages().address(volume), DirectoryLayout.format(volume));
+        Image image = at.storages().open(volume);
         // As a plain disk, whatever it is to the guest.
         Drive plain = Drive.of("scsi0", volume + ",cache=writeback,discard=on").orElseThrow();
         daemon.blocks().add(BlockNode.of(plain, image, name(drive.key())));

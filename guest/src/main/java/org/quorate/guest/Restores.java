@@ -27,6 +27,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
+import org.quorate.storage.image.BlockOptions;
 
 /** Guests made from their backups. */
 public final class Restores {
@@ -252,13 +253,12 @@ public final class Restores {
             .allocate(storage, vmid, format, BackupVerification.diskSize(archive, entry), progress);
     allocated.add(made.id());
     progress.line(drive.key() + ": restoring to '" + made.id() + "', " + made.size());
-    String place =
-        "driver=qcow2,file.driver=raw,file.offset="
-            + entry.offset()
-            + ",file.file.driver=file,file.file.filename="
-            + archive.toString().replace(",", ",,");
+    Map<String, Object> file = Map.of("driver", "file", "filename", archive.toString());
+    Map<String, Object> member = Map.of("driver", "raw", "offset", entry.offset(), "file", file);
+    String image =
+        BlockOptions.fileName(Map.of("file", member, "backing", BlockOptions.NO_BACKING));
     new DiskCopy(at, bytesPerSecond)
-        .fill(drive.key(), List.of("--image-opts", place), made, progress);
+        .fill(drive.key(), List.of("-f", "qcow2", image), made, progress);
     return made;
   }
 }

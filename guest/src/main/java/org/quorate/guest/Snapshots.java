@@ -274,6 +274,7 @@ public final class Snapshots {
       VmId vmid, VmConfig config, String name, SortedMap<String, String> snapshot) {
     SortedMap<String, String> values = options(snapshot);
     values.put(PARENT, name);
+    Protection.keepInRollback(config, values);
     // Tells the guest's programs that time went back.
     values.computeIfPresent(
         "vmgenid", (key, old) -> Flag.isOff(old) ? old : UUID.randomUUID().toString());

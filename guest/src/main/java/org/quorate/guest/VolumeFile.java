@@ -6,9 +6,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.blocks.StorageDaemon;
-import org.quorate.guest.qemu.Image;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.BlockOptions;
+import org.quorate.storage.image.Image;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,16 @@ final class VolumeFile implements AutoCloseable {
     try {
       Path mount = Files.createTempFile(run, "volume-", ".fuse");
       VolumeFile file = new VolumeFile(mount, daemon);
-      daemon.blocks().add(Map.of("driver", "raw", "node-name", NODE, "file", image.layer(false)));
+      daemon
+          .blocks()
+          .add(
+              Map.of(
+                  "driver",
+                  "raw",
+                  "node-name",
+                  NODE,
+                  "file",
+                  BlockOptions.nested(image.layer(false))));
       var added =
           daemon
               .blocks()

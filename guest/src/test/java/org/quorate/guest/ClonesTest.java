@@ -226,7 +226,8 @@ class ClonesTest {
       assertThat(Program.run(all, Duration.ofSeconds(20)).errors()).isEmpty();
       assertThatThrownBy(() -> copy(SAME))
           .isInstanceOf(InvalidInput.class)
-          .hasMessageContaining("shows '" + behind + "', which is no disk of its storage");
+          .hasMessageContaining(
+              "has the backing file '" + behind + "', which is no disk of its storage");
       assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
           .hasMessageContaining("which is no disk of its storage");
     }

@@ -42,11 +42,7 @@ final class StoppedGuests {
   }
 
   private String storage(String name) {
-    return "dir: "
-        + name
-        + "\n\tpath "
-        + dir.resolve(name)
-        + "\n\tcontent images,iso,import,snippets,backup,vztmpl\n\n";
+    return "dir: " + name + "\n\tpath " + dir.resolve(name) + "\n\tcontent images,iso,import\n\n";
   }
 
   void create(VmId vmid, Map<String, String> options) throws Exception {

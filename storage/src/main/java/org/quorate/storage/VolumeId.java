@@ -63,6 +63,25 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
     return slash < 0 ? Content.IMAGES : Content.of(name.substring(0, slash)).orElse(Content.IMAGES);
   }
 
+  /**
+   * Refuses a volume that QEMU must not open as a drive: all but disks and ISO images.
+   *
+   * @throws InvalidInput with the remedy
+   */
+  public void requireDrive() {
+    Content content = content();
+    if (content != Content.IMAGES && content != Content.ISO) {
+      throw new InvalidInput(
+          "'%s' has content type '%s' and cannot be a drive: %s"
+              .formatted(
+                  this,
+                  content.word(),
+                  content == Content.IMPORT
+                      ? "copy it into a new disk with STORAGE:0,import-from=" + this
+                      : "use a disk or an ISO image"));
+    }
+  }
+
   /** The guest whose disk this is, by its name; empty for LUNs and for all that is no disk. */
   public Optional<VmId> owner() {
     return Stream.of(OWNED_FILE, OWNED_DEVICE)

@@ -16,6 +16,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.quorate.model.local.LocalSocket;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -30,6 +33,20 @@ public final class GuestAgent {
 
   /** A file of 16 MiB, encoded. */
   private static final int RESULT_MAX_BYTES = 24 << 20;
+
+  /** A parsed token takes up to 100 bytes of heap; a list of 10,000 interfaces has fewer. */
+  private static final int RESULT_MAX_TOKENS = 500_000;
+
+  private static final JsonMapper ANSWERS =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxTokenCount(RESULT_MAX_TOKENS)
+                          .maxStringLength(RESULT_MAX_BYTES)
+                          .build())
+                  .build())
+          .build();
 
   /** Tells the agent's parser to begin anew, and precedes its answer. */
   private static final int SENTINEL = 0xff;
@@ -81,7 +98,12 @@ public final class GuestAgent {
             });
     Map<?, ?> read;
     try {
-      read = JsonMapper.shared().readValue(answer, Map.class);
+      read = ANSWERS.readValue(answer, Map.class);
+    } catch (StreamConstraintsException excessive) {
+      throw new IOException(
+          "the guest agent's answer to '%s' has more than %d JSON tokens, or is nested too deeply"
+              .formatted(command, RESULT_MAX_TOKENS),
+          excessive);
     } catch (JacksonException garbled) {
       throw new IOException("the guest agent's answer cannot be read", garbled);
     }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
 
@@ -63,7 +64,7 @@ public final class InternalSnapshot implements Closeable {
    *
    * @param run a directory for the socket
    */
-  public static InternalSnapshot open(Path image, String name, long bytes, Path run)
+  public static InternalSnapshot open(Image image, String name, long bytes, Path run)
       throws IOException {
     InternalSnapshot snapshot = new InternalSnapshot(StorageDaemon.newDirectory(run), bytes);
     List<String> argv =
@@ -76,12 +77,12 @@ public final class InternalSnapshot implements Closeable {
             "--socket=" + snapshot.socket(),
             "--pid-file",
             StorageDaemon.pidFile(snapshot.directory).toString(),
-            image.toString());
+            image.fileName());
     Program.Result started = Whole.get(() -> Program.run(argv, Program.NO_LIMIT));
     if (started.exitCode() != 0) {
       snapshot.close();
       throw new IOException(
-          "cannot read snapshot '" + name + "' of '" + image + "': " + started.errors());
+          "cannot read snapshot '" + name + "' of '" + image.address() + "': " + started.errors());
     }
     return snapshot;
   }

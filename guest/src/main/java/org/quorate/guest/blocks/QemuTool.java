@@ -63,7 +63,9 @@ final class QemuTool {
     try (stream) {
       for (int c = stream.read(); c >= 0; c = stream.read()) {
         if (c != '\r' && c != '\n') {
-          line.append((char) c);
+          if (line.length() < MAX_MESSAGE_CHARS) {
+            line.append((char) c);
+          }
         } else {
           take(line.toString());
           line.setLength(0);

@@ -23,8 +23,6 @@ import org.quorate.model.config.Flag;
  * @param files texts by their path
  */
 public record Seed(String label, SortedMap<String, String> files) {
-  /** The parts of {@code cicustom}, and what they replace. */
-  public static final List<String> PARTS = List.of("user", "network", "meta", "vendor");
 
   /**
    * Made of a guest's options: the same options give the same files.

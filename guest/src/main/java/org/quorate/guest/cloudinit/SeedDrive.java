@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.quorate.guest.blocks.DurableWrites;
-import org.quorate.storage.DiskFormat;
-import org.quorate.storage.iscsi.IscsiUrl;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.process.Program;
 
 /** Writes a {@link Seed} to a volume, as a CD. */
@@ -24,9 +23,9 @@ public final class SeedDrive {
   /**
    * @param run where files may lie for a moment; the seed holds a password's hash, so nobody but
    *     root may read them
-   * @param volume where qemu-img finds it, of 4 MiB
+   * @param volume of 4 MiB
    */
-  public static void write(Seed seed, Path run, String volume, DiskFormat format)
+  public static void write(Seed seed, Path run, Image volume)
       throws IOException, InterruptedException {
     if (!Files.isExecutable(PROGRAM)) {
       throw new IOException("the cloud-init drive cannot be made: install the package genisoimage");
@@ -55,11 +54,11 @@ public final class SeedDrive {
               "-output",
               image.toString(),
               tree.toString()));
-      try (DurableWrites writes = DurableWrites.toExisting(volume)) {
-        String target = IscsiUrl.forQemuImg(volume);
+      try (DurableWrites writes = DurableWrites.toExisting(volume.address())) {
+        String target = volume.fileName();
         writes.run(
             "convert",
-            List.of("-n", "-f", "raw", "-O", format.word(), image.toString(), target),
+            List.of("-n", "-f", "raw", "-O", volume.format().word(), image.toString(), target),
             done -> {});
       } catch (IOException failed) {
         throw new IOException(

@@ -12,6 +12,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.PropertyString;
+import org.quorate.storage.Content;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
@@ -242,7 +243,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
 
   /** Whether the volume has the name of a cloud-init drive. */
   public static boolean isSeedVolume(VolumeId volume) {
-    return SEED.matcher(volume.name()).matches();
+    return volume.content() == Content.IMAGES && SEED.matcher(volume.name()).matches();
   }
 
   /**

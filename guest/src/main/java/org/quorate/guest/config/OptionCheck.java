@@ -73,6 +73,7 @@ public final class OptionCheck {
       case "args" -> Words.split(value);
       case "audio0" -> Audio.parse(value);
       case "memory" -> Memory.parse(value);
+      case "cicustom" -> CustomCloudInit.parse(value);
       case "cpu" -> Cpu.parse(value);
       case "hotplug" -> Hotplug.parse(value);
       case "ivshmem" -> SharedMemory.parse(new VmId(VmId.MIN), value);

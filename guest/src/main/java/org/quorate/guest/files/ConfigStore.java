@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Whole;
 
 /**
@@ -74,7 +75,7 @@ public class ConfigStore {
       if (Files.size(file) > MAX_BYTES) {
         throw new IOException("configuration of VM " + vmid + " is larger than 1 MiB");
       }
-      return Optional.of(VmConfig.parse(Files.readAllBytes(file)));
+      return Optional.of(VmConfig.parse(ReadLimit.DEFAULT.readBytes(file)));
     } catch (NoSuchFileException absent) {
       return Optional.empty();
     }

@@ -1,7 +1,6 @@
 package org.quorate.guest.files;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -10,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * A node's guests, each with the number of its configuration's last change, as the cluster file
@@ -32,8 +32,8 @@ public record ConfigVersions(String start, SortedMap<VmId, Long> guests) {
    */
   public static Optional<ConfigVersions> read(Path nodes, NodeName node) {
     try {
-      Matcher start = START.matcher(Files.readString(nodes.resolveSibling(".version")));
-      String list = Files.readString(nodes.resolveSibling(".vmlist"));
+      Matcher start = START.matcher(ReadLimit.DEFAULT.readString(nodes.resolveSibling(".version")));
+      String list = ReadLimit.DEFAULT.readString(nodes.resolveSibling(".vmlist"));
       if (!start.find() || !list.contains("\"ids\"")) {
         return Optional.empty();
       }

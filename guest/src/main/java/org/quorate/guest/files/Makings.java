@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.Whole;
 
@@ -66,7 +67,7 @@ public final class Makings {
   /** Empty when there is none, or a file that says nothing. */
   public Optional<Making> read(String name) throws IOException {
     try {
-      List<String> lines = Files.readAllLines(directory.resolve(name + ENDING));
+      List<String> lines = ReadLimit.DEFAULT.readLines(directory.resolve(name + ENDING));
       String[] words = lines.getFirst().split(" ", -1);
       return Optional.of(
           new Making(

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.Whole;
 
@@ -69,7 +70,7 @@ public record Reassignments(Path directory) {
 
   private static Optional<Note> read(Path file) throws IOException {
     try {
-      List<String> lines = Files.readAllLines(file);
+      List<String> lines = ReadLimit.DEFAULT.readLines(file);
       String[] words = lines.get(0).split(" ", -1);
       return Optional.of(
           new Note(

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.RecoveryPoint;
 import org.quorate.model.replication.ReplicaCatalog;
@@ -194,7 +195,7 @@ public final class ReplicaCatalogs {
 
   static Optional<String> text(Path file) throws IOException {
     try {
-      return Optional.of(FileText.of(Files.readAllBytes(file)).text());
+      return Optional.of(FileText.of(ReadLimit.DEFAULT.readBytes(file)).text());
     } catch (NoSuchFileException absent) {
       return Optional.empty();
     }

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
  */
 public record Parts(List<Part> gone, List<Part> fresh) {
   private static final Pattern ID = Pattern.compile("(?:^|.*,)(?:id|node-name)=([^,]+)(?:,.*)?");
+  private static final Pattern JSON_ID = Pattern.compile(".*?\"node-name\":\"([^\"]+)\".*");
 
   /**
    * One option that makes something which can come and go.
@@ -25,7 +26,7 @@ public record Parts(List<Part> gone, List<Part> fresh) {
   public record Part(String kind, String text) {
     /** By what the part is known; empty when nobody can name it. */
     public String id() {
-      Matcher id = ID.matcher(text);
+      Matcher id = (text.startsWith("{") ? JSON_ID : ID).matcher(text);
       return id.matches() ? id.group(1) : "";
     }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * A bridge of the host, as far as virtual networks are concerned.
@@ -26,7 +27,8 @@ record Switch(boolean aware, List<String> uplinks, Set<String> interfaces) {
    */
   static Switch of(Path all, String bridge) throws IOException {
     Path filtering = all.resolve(bridge).resolve("bridge/vlan_filtering");
-    boolean aware = Files.isReadable(filtering) && Files.readString(filtering).strip().equals("1");
+    boolean aware =
+        Files.isReadable(filtering) && ReadLimit.DEFAULT.readString(filtering).strip().equals("1");
     List<String> uplinks =
         names(all.resolve(bridge).resolve("brif")).stream()
             .filter(port -> leadsOut(all.resolve(port)))

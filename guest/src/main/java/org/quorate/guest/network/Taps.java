@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Program;
 
 /** Makes and removes tap interfaces. One {@code ip -batch} per guest, its commands on stdin. */
@@ -90,7 +91,7 @@ public final class Taps {
   }
 
   private static String mtu(String name) throws IOException {
-    return Files.readString(INTERFACES.resolve(name).resolve("mtu")).strip();
+    return ReadLimit.DEFAULT.readString(INTERFACES.resolve(name).resolve("mtu")).strip();
   }
 
   /** Removes one card's; one that is gone is fine. */
@@ -144,7 +145,7 @@ public final class Taps {
 
   private static long counter(Path file) {
     try {
-      return Long.parseLong(Files.readString(file).strip());
+      return Long.parseLong(ReadLimit.DEFAULT.readString(file).strip());
     } catch (IOException | NumberFormatException gone) {
       return 0;
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import org.quorate.guest.config.SharedFolder;
 import org.quorate.guest.qemu.SharedDirectory;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The program that hands a directory of the host to one guest (virtiofsd). It ends with the QEMU
@@ -48,7 +49,7 @@ public final class FolderServer {
                 + ": '"
                 + directory.path()
                 + "' cannot be shared: "
-                + Files.readString(log).strip().replaceAll("\\s*\\R\\s*", "; "));
+                + ReadLimit.DEFAULT.readString(log).strip().replaceAll("\\s*\\R\\s*", "; "));
       }
       Thread.sleep(POLL);
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.quorate.guest.qemu.HugePages;
 import org.quorate.guest.qemu.PciPart;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * What a guest takes of its host's memory and devices and gives back when it ended. Noted in a
@@ -119,7 +120,7 @@ public final class HostLoans {
     if (!Files.exists(note)) {
       return;
     }
-    for (String line : Files.readAllLines(note)) {
+    for (String line : ReadLimit.DEFAULT.readLines(note)) {
       String[] words = line.split(" ");
       if (words[0].equals(LARGE)) {
         synchronized (COUNTING) {
@@ -143,7 +144,7 @@ public final class HostLoans {
         Files.newDirectoryStream(note.toAbsolutePath().getParent(), "*.loans")) {
       for (Path other : notes) {
         if (!other.getFileName().equals(note.getFileName())
-            && Files.readAllLines(other).contains(line)) {
+            && ReadLimit.DEFAULT.readLines(other).contains(line)) {
           return true;
         }
       }
@@ -160,7 +161,7 @@ public final class HostLoans {
   }
 
   private static long number(Path kind, String file) throws IOException {
-    return Long.parseLong(Files.readString(kind.resolve(file)).strip());
+    return Long.parseLong(ReadLimit.DEFAULT.readString(kind.resolve(file)).strip());
   }
 
   private static void set(Path kind, long count) throws IOException {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.guest.qemu.Host;
 import org.quorate.guest.qemu.Processor;
 import org.quorate.guest.qemu.QemuVersion;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Program;
 
 /** What this host offers guests; asked again when another QEMU was installed. */
@@ -59,7 +60,7 @@ public final class HostProbe {
           new Host(
               binary.toString(),
               QemuVersion.parse(result.output()),
-              Processor.of(Files.readString(Path.of("/proc/cpuinfo"))),
+              Processor.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))),
               parts(),
               Map.of(),
               Set.of(),

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Program;
 
 /** Takes PCI devices from the host's drivers, so that a guest can have them. */
@@ -68,7 +69,8 @@ public final class PciLending {
     if (!Files.isDirectory(kind)) {
       return -1;
     }
-    int more = Integer.parseInt(Files.readString(kind.resolve("available_instances")).strip());
+    int more =
+        Integer.parseInt(ReadLimit.DEFAULT.readString(kind.resolve("available_instances")).strip());
     return Files.exists(device.resolve(id)) ? more + 1 : more;
   }
 
@@ -81,7 +83,7 @@ public final class PciLending {
   }
 
   private static String id(Path device, String file) throws IOException {
-    return Files.readString(device.resolve(file)).strip().replaceFirst("^0x", "");
+    return ReadLimit.DEFAULT.readString(device.resolve(file)).strip().replaceFirst("^0x", "");
   }
 
   /**

@@ -1,10 +1,10 @@
 package org.quorate.guest.process;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.HostProcess;
 
 /** The file in which a program keeps its process id while it runs. */
@@ -14,7 +14,7 @@ public final class PidFile {
   /** The process of that id, which may be another program's by now; empty when there is none. */
   public static Optional<ProcessHandle> process(Path file) throws IOException {
     try {
-      String text = Files.readString(file).strip();
+      String text = ReadLimit.DEFAULT.readString(file).strip();
       return text.matches("[1-9][0-9]{0,9}")
           ? ProcessHandle.of(Long.parseLong(text))
           : Optional.empty();

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.HostProcess;
 
 /**
@@ -178,7 +179,7 @@ public final class QemuProcess {
   public double cpuSeconds() {
     try {
       // utime and stime: fields 14 and 15 of proc(5), the state being field 3.
-      String[] words = words(Files.readString(proc("stat")));
+      String[] words = words(ReadLimit.DEFAULT.readString(proc("stat")));
       return (Long.parseLong(words[11]) + Long.parseLong(words[12])) / TICKS_PER_SECOND;
     } catch (IOException gone) {
       return 0;
@@ -187,7 +188,7 @@ public final class QemuProcess {
 
   private long status(String key) {
     try {
-      return Files.readAllLines(proc("status")).stream()
+      return ReadLimit.DEFAULT.readLines(proc("status")).stream()
           .filter(line -> line.startsWith(key))
           .map(line -> line.replaceAll("[^0-9]", ""))
           .mapToLong(Long::parseLong)

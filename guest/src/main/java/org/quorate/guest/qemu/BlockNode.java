@@ -1,17 +1,18 @@
 package org.quorate.guest.qemu;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.StringJoiner;
 import org.quorate.guest.config.Drive;
+import org.quorate.storage.image.BlockOptions;
+import org.quorate.storage.image.Image;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
-/** Block nodes for a QEMU that runs, the same as at a guest's start. */
+/** Block nodes on a command line, and the same nodes for a QEMU that runs. */
 public final class BlockNode {
-  /** What QEMU's monitor wants as truth values; others that are "on" are words to it. */
-  private static final Set<String> FLAGS = Set.of("read-only", "cache.direct", "cache.no-flush");
-
   private BlockNode() {}
 
   /**
@@ -20,21 +21,46 @@ public final class BlockNode {
    * @param name of the node
    */
   public static Map<String, Object> of(Drive drive, Image image, String name) {
-    Map<String, Object> node = of(DriveArguments.blockdev(drive, image));
+    Map<String, Object> node = BlockOptions.nested(DriveArguments.options(drive, image));
     node.put("node-name", name);
     return node;
   }
 
   /** The same arguments for what stands behind {@code -blockdev} on a command line. */
   public static Map<String, Object> of(String text) {
-    Map<String, Object> node = new HashMap<>();
+    if (text.startsWith("{")) {
+      Map<String, Object> node =
+          JsonMapper.shared()
+              .readValue(text, new TypeReference<LinkedHashMap<String, Object>>() {});
+      node.replaceAll((key, value) -> value == null ? BlockOptions.NO_BACKING : value);
+      return node;
+    }
+    Map<String, String> dotted = new LinkedHashMap<>();
     for (String part : parts(text)) {
       int equals = part.indexOf('=');
-      String key = part.substring(0, equals);
-      String value = part.substring(equals + 1);
-      put(node, List.of(key.split("\\.")), FLAGS.contains(key) ? value.equals("on") : value);
+      dotted.put(part.substring(0, equals), part.substring(equals + 1));
     }
-    return node;
+    return BlockOptions.nested(dotted);
+  }
+
+  /** The value of {@code -blockdev}: JSON if the options include a backing file or its absence. */
+  static String text(Map<String, Object> dotted) {
+    if (!dotted.values().stream().allMatch(String.class::isInstance)) {
+      return BlockOptions.json(BlockOptions.nested(dotted));
+    }
+    StringJoiner text = new StringJoiner(",");
+    dotted.forEach((key, value) -> text.add(key + "=" + CommandLine.escaped(value.toString())));
+    return text.toString();
+  }
+
+  /** The same for {@code -drive}, which takes JSON only as a file name. */
+  static String driveText(Map<String, Object> dotted) {
+    Map<String, Object> plain = new LinkedHashMap<>(dotted);
+    Object backing = plain.remove("backing");
+    if (backing != null) {
+      plain.put("file", BlockOptions.fileName(Map.of("backing", backing)));
+    }
+    return text(plain);
   }
 
   /** The text's parts; a comma that is written twice belongs to one. */
@@ -53,18 +79,5 @@ public final class BlockNode {
     }
     parts.add(part.toString());
     return parts;
-  }
-
-  @SuppressWarnings("unchecked") // only maps of this kind are put there
-  private static void put(Map<String, Object> into, List<String> path, Object value) {
-    if (path.size() == 1) {
-      into.put(path.getFirst(), value);
-    } else {
-      put(
-          (Map<String, Object>)
-              into.computeIfAbsent(path.getFirst(), key -> new HashMap<String, Object>()),
-          path.subList(1, path.size()),
-          value);
-    }
   }
 }

@@ -1,12 +1,14 @@
 package org.quorate.guest.qemu;
 
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.PropertyString;
+import org.quorate.storage.image.Image;
 
 /**
  * A drive as block node {@code drive-KEY} and device {@code KEY}. QEMU's image lock is what stops a
@@ -51,10 +53,13 @@ final class DriveArguments {
         node = ",drive=forgetful-" + drive.key();
         line.add(
             "-drive",
-            "if=none,id=forgetful-" + drive.key() + ",snapshot=on," + blockdev(drive, image));
+            "if=none,id=forgetful-"
+                + drive.key()
+                + ",snapshot=on,"
+                + BlockNode.driveText(options(drive, image)));
       } else {
         node = ",drive=drive-" + drive.key();
-        line.add("-blockdev", blockdev(drive, image));
+        line.add("-blockdev", BlockNode.text(options(drive, image)));
       }
     }
     String common = node + ",id=" + drive.key() + bootIndex(drive) + tuning(drive);
@@ -68,27 +73,31 @@ final class DriveArguments {
     }
   }
 
-  static String blockdev(Drive drive, Image image) {
+  static Map<String, Object> options(Drive drive, Image image) {
     PropertyString p = drive.properties();
     String cache = p.get("cache").orElse("none");
     boolean direct = cache.equals("none") || cache.equals("directsync");
     boolean readOnly = drive.cdrom() || p.flag("ro", false);
-    StringBuilder text = new StringBuilder("driver=" + image.format().word());
-    text.append(",node-name=drive-").append(drive.key());
-    text.append(",read-only=").append(readOnly ? "on" : "off");
-    text.append(",cache.direct=").append(direct && !drive.cdrom() ? "on" : "off");
-    text.append(",cache.no-flush=").append(cache.equals("unsafe") ? "on" : "off");
+    Map<String, Object> options = new LinkedHashMap<>();
+    options.put("driver", image.format().word());
+    options.put("node-name", "drive-" + drive.key());
+    options.put("read-only", readOnly ? "on" : "off");
+    options.put("cache.direct", direct && !drive.cdrom() ? "on" : "off");
+    options.put("cache.no-flush", cache.equals("unsafe") ? "on" : "off");
     boolean discard = p.get("discard").orElse("ignore").equals("on");
-    text.append(discard ? ",discard=unmap" : "");
+    if (discard) {
+      options.put("discard", "unmap");
+    }
     if (p.flag("detect_zeroes", discard)) {
-      text.append(",detect-zeroes=").append(discard ? "unmap" : "on");
+      options.put("detect-zeroes", discard ? "unmap" : "on");
     }
     // Native I/O needs a file without the host's cache, which a CD image is read through.
     p.get("aio")
         .filter(aio -> image.isLocal())
         .filter(aio -> !drive.cdrom() || !aio.equals("native"))
-        .ifPresent(aio -> text.append(",file.aio=").append(aio));
-    return text.append(image.file("file", drive.cdrom())).toString();
+        .ifPresent(aio -> options.put("file.aio", aio));
+    options.putAll(image.options(drive.cdrom()));
+    return options;
   }
 
   private String bootIndex(Drive drive) {

@@ -1,10 +1,12 @@
 package org.quorate.guest.qemu;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.image.Image;
 
 /** UEFI instead of the PC's BIOS: two flash chips, the code and the guest's variables. */
 final class FirmwareArguments {
@@ -57,15 +59,13 @@ final class FirmwareArguments {
             + firmware.code());
     Image image = disk.map(drive -> image(drive, images)).orElse(new Image(spare, DiskFormat.RAW));
     // A volume may be longer than what was asked for; the chip must not be.
-    line.add(
-        "-blockdev",
-        "driver=raw,node-name="
-            + node
-            + ",size="
-            + firmware.bytes()
-            + ",read-only=off,file.driver="
-            + image.format().word()
-            + image.file("file.file", false));
+    Map<String, Object> chip = new LinkedHashMap<>();
+    chip.put("driver", "raw");
+    chip.put("node-name", node);
+    chip.put("size", String.valueOf(firmware.bytes()));
+    chip.put("read-only", "off");
+    image.options(false).forEach((key, value) -> chip.put("file." + key, value));
+    line.add("-blockdev", BlockNode.text(chip));
   }
 
   private static Image image(Drive drive, Map<String, Image> images) {

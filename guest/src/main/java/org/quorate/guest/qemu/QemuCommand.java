@@ -15,6 +15,7 @@ import org.quorate.guest.config.MachineType;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.MemoryEncryption;
 import org.quorate.guest.config.Net;
+import org.quorate.guest.config.OptionCheck;
 import org.quorate.guest.config.SharedMemory;
 import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.Throttle;
@@ -24,6 +25,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
+import org.quorate.storage.image.Image;
 
 /**
  * Builds QEMU's command line from a guest's options: a pure function, so that the same guest looks
@@ -105,9 +107,20 @@ public final class QemuCommand {
           "the VM runs with KVM and this node's CPU has no virtualization: shut it down to move"
               + " it");
     }
+    requireValidChoices(values);
     QemuCommand command = new QemuCommand(vmid, values, host, files, arriving);
     command.warnings.addAll(Unsupported.check(command.options.values()));
     return command.build(images);
+  }
+
+  /** A file may have been edited or restored, and these values reach QEMU as they are. */
+  private static void requireValidChoices(SortedMap<String, String> values) {
+    for (String key : List.of("scsihw", "keyboard")) {
+      String value = values.get(key);
+      if (value != null && !value.matches("[a-z0-9][a-z0-9-]*")) {
+        var refused = OptionCheck.normal(key, value);
+      }
+    }
   }
 
   private Launch build(Map<String, Image> images) {

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +59,36 @@ class GuestAgentTest {
   void anAnswerBehindTheRestOfAnEarlierOneIsASignOfLife() throws IOException {
     Path socket = agent(call -> "{\"return\": 17}\n\u00ff{\"return\": " + id(call) + "}\n");
     assertThatCode(() -> GuestAgent.ping(socket, PATIENCE)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void anAnswerOfMillionsOfValuesIsNotParsed() throws Exception {
+    Path socket = temp.resolve("100.qga");
+    try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      Thread.ofVirtual()
+          .start(
+              () -> {
+                try (SocketChannel client = server.accept()) {
+                  ByteBuffer call = ByteBuffer.allocate(200);
+                  client.read(call);
+                  String id = id(new String(call.array(), StandardCharsets.US_ASCII));
+                  String answers =
+                      "\u00ff{\"return\": "
+                          + id
+                          + "}\n{\"return\": ["
+                          + "[],".repeat(1_000_000)
+                          + "[]]}\n";
+                  Channels.newOutputStream(client)
+                      .write(answers.getBytes(StandardCharsets.ISO_8859_1));
+                  client.read(call.clear());
+                } catch (IOException gone) {
+                  // the client left
+                }
+              });
+      assertThatThrownBy(() -> GuestAgent.ask(socket, "guest-get-users", Map.of(), PATIENCE))
+          .hasMessageContaining("more than 500000 JSON tokens");
+    }
   }
 
   @Test

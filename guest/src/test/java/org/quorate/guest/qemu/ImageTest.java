@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.iscsi.IscsiUrl;
 
 /** What QEMU opens for a volume, and how it tells of it. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.image.Image;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;

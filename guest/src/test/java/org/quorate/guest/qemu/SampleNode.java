@@ -15,6 +15,7 @@ import org.quorate.model.VmId;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
 
 /** Hosts that need not exist, and the configurations that are tried on them. */
 public final class SampleNode {

@@ -23,6 +23,8 @@ import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.ceph.CephClient;
+import org.quorate.storage.image.BackingChain;
+import org.quorate.storage.image.Image;
 
 /** A storage of raw block devices, {@code local-lvm:vm-100-disk-0}. */
 public final class BlockStorage implements Storage {
@@ -113,6 +115,21 @@ public final class BlockStorage implements Storage {
   @Override
   public void activate(VolumeId volume) throws IOException {
     pool.activate(name(volume));
+  }
+
+  /** The backing files of a qcow2 volume are its own snapshot volumes. */
+  @Override
+  public Image withBackingFiles(VolumeId volume) throws IOException {
+    if (DirectoryLayout.format(volume) == DiskFormat.RAW) {
+      return new Image(address(volume), DiskFormat.RAW);
+    }
+    Path device = path(volume);
+    String prefix = "snap_" + name(volume).replaceFirst("\\.qcow2$", "_");
+    return new BackingChain(
+            (file, backing) ->
+                backing.resolveSibling("").equals(device.resolveSibling(""))
+                    && String.valueOf(backing.getFileName()).startsWith(prefix))
+        .of(device, DiskFormat.QCOW2);
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.StorageDefinition;
 
 /**
@@ -92,7 +93,7 @@ public record CephClient(Path config, String user) {
 
   private static Optional<CephConfig> read(Path file) {
     try {
-      return Optional.of(CephConfig.parse(FileText.of(Files.readAllBytes(file)).text()));
+      return Optional.of(CephConfig.parse(FileText.of(ReadLimit.DEFAULT.readBytes(file)).text()));
     } catch (IOException absent) {
       return Optional.empty();
     }
@@ -101,7 +102,7 @@ public record CephClient(Path config, String user) {
   private static void write(Path file, String text) throws IOException {
     byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
     try {
-      if (Arrays.equals(Files.readAllBytes(file), wanted)) {
+      if (Arrays.equals(ReadLimit.DEFAULT.readBytes(file), wanted)) {
         return;
       }
     } catch (NoSuchFileException absent) {

@@ -1,25 +1,23 @@
 package org.quorate.storage.directory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
 import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.image.BackingChain;
+import org.quorate.storage.image.Image;
+import org.quorate.storage.image.QcowFile;
 
-/** What qcow2 files of a storage show of other files: only disks of the same storage. */
+/**
+ * The backing files that a disk on a storage of files may have: its own guest's, and templates'.
+ */
 final class BackingFiles {
-  /** To QEMU a colon ends the name of a protocol, {@code nbd:} or {@code json:}. */
-  private static final Pattern FILE = Pattern.compile("[^:\\p{Cntrl}]+");
-
-  /** More than clones of clones make; a chain that goes in a circle ends here. */
-  private static final int MAX_CHAIN = 64;
-
   private final Path images;
+  private final BackingChain chains = new BackingChain(this::isAllowed);
 
   /**
    * @param images where the storage's disks are, normalized
@@ -28,35 +26,11 @@ final class BackingFiles {
     this.images = images;
   }
 
-  /**
-   * The file behind a disk; it need not exist.
-   *
-   * @throws InvalidInput when it is none of the storage's disks
-   */
-  Optional<Path> behind(Path disk, QcowFile header) {
-    if (header.external()) {
-      throw new InvalidInput(
-          "'"
-              + disk
-              + "' keeps its content in another file: make it whole with 'qemu-img convert'");
-    }
-    Optional<String> name = header.backing();
-    if (name.isEmpty()) {
-      return Optional.empty();
-    }
-    Path file =
-        FILE.matcher(name.get()).matches()
-            ? disk.resolveSibling(name.get()).normalize()
-            : images.resolve("..");
-    if (!file.startsWith(images) || file.getNameCount() != images.getNameCount() + 2) {
-      throw new InvalidInput(
-          "'"
-              + disk
-              + "' shows '"
-              + Quoted.of(name.get())
-              + "', which is no disk of its storage: make it whole with 'qemu-img convert'");
-    }
-    return Optional.of(file);
+  private boolean isAllowed(Path file, Path backing) {
+    return backing.startsWith(images)
+        && backing.getNameCount() == images.getNameCount() + 2
+        && (backing.resolveSibling("").equals(file.resolveSibling(""))
+            || String.valueOf(backing.getFileName()).startsWith("base-"));
   }
 
   /** The base that a disk was cloned from, as a volume's name; empty when it shows none. */
@@ -64,7 +38,8 @@ final class BackingFiles {
     try {
       List<Path> chain = header.backing().isPresent() ? snapshots(disk) : List.of();
       Path oldest = chain.isEmpty() ? disk : chain.getLast();
-      return behind(oldest, chain.isEmpty() ? header : QcowFile.read(oldest))
+      return chains
+          .next(oldest, chain.isEmpty() ? header : QcowFile.read(oldest))
           .flatMap(
               file ->
                   DirectoryLayout.imageName(
@@ -84,9 +59,10 @@ final class BackingFiles {
     List<Path> chain = new ArrayList<>();
     Path file = disk;
     try {
-      while (file.toString().endsWith(".qcow2") && chain.size() < MAX_CHAIN) {
+      while (file.toString().endsWith(".qcow2") && chain.size() < BackingChain.MAX_LENGTH) {
         Optional<Path> next =
-            behind(file, QcowFile.read(file))
+            chains
+                .next(file, QcowFile.read(file))
                 .filter(one -> one.resolveSibling("").equals(disk.resolveSibling("")))
                 .filter(one -> !isVolume(one));
         if (next.isEmpty()) {
@@ -96,7 +72,7 @@ final class BackingFiles {
         chain.add(file);
       }
     } catch (IOException | InvalidInput unreadable) {
-      // Reported by require() when the disk is used.
+      // Reported by image() when the disk is used.
     }
     return chain;
   }
@@ -119,27 +95,8 @@ final class BackingFiles {
     return chain;
   }
 
-  /**
-   * Looks at all files behind a disk that exists.
-   *
-   * @throws InvalidInput when one is none of the storage's disks
-   * @throws IOException when one is missing
-   */
-  void require(Path disk) throws IOException {
-    Path file = disk;
-    for (int depth = 0; file.toString().endsWith(".qcow2"); depth++) {
-      Optional<Path> next = behind(file, QcowFile.read(file));
-      if (next.isEmpty()) {
-        return;
-      }
-      if (depth == MAX_CHAIN) {
-        throw new InvalidInput("'" + disk + "' has more than " + MAX_CHAIN + " files behind it");
-      }
-      if (!Files.exists(next.get())) {
-        throw new IOException(
-            "'" + disk + "' cannot be read without '" + next.get() + "', which does not exist");
-      }
-      file = next.get();
-    }
+  /** As {@link BackingChain#of}. */
+  Image image(Path disk, DiskFormat format) throws IOException {
+    return chains.of(disk, format);
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.StorageDefinition;
@@ -86,7 +87,7 @@ public final class DirectoryFiles {
 
   private static String notes(Path file) throws IOException {
     try {
-      return Files.size(file) > MAX_NOTES ? "" : Files.readString(file);
+      return Files.size(file) > MAX_NOTES ? "" : ReadLimit.DEFAULT.readString(file);
     } catch (NoSuchFileException none) {
       return "";
     }

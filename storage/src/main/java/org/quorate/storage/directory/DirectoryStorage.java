@@ -25,6 +25,8 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
+import org.quorate.storage.image.Image;
+import org.quorate.storage.image.QcowFile;
 
 /**
  * The volumes of one {@code dir} storage. Nodes that share the directory may allocate at the same
@@ -251,7 +253,7 @@ public final class DirectoryStorage implements Storage {
   @Override
   public Optional<VolumeSnapshots> snapshots(VolumeId disk) {
     return switch (DirectoryLayout.format(disk)) {
-      case QCOW2 -> Optional.of(new QcowSnapshots(address(disk)));
+      case QCOW2 -> Optional.of(new QcowSnapshots(this, disk));
       case RAW -> {
         Optional<Subvolume> own = subvolume(disk);
         if (own.isPresent()) {
@@ -274,10 +276,10 @@ public final class DirectoryStorage implements Storage {
       // The file system itself keeps what both have in common; neither needs the other.
       return next(vmid, DiskFormat.RAW, from.size(), id -> file(id).share(path(base)));
     }
+    var checked = image(base);
     // A relative name, so that it holds wherever the storage is mounted.
     String behind = images().resolve("vm").relativize(path(base)).toString();
-    Volume made =
-        next(vmid, DiskFormat.QCOW2, from.size(), id -> file(id).makeClone(behind, from.format()));
+    Volume made = next(vmid, DiskFormat.QCOW2, from.size(), id -> file(id).makeClone(behind, from));
     VolumeId linked = new VolumeId(definition.id(), base.own().name() + "/" + made.id().name());
     return new Volume(linked, made.format(), made.size());
   }
@@ -290,7 +292,7 @@ public final class DirectoryStorage implements Storage {
       return now;
     }
     if (!inUse) {
-      file(id).grow(now.format(), size);
+      file(id).grow(image(id), size);
     }
     return new Volume(id, now.format(), size);
   }
@@ -380,9 +382,12 @@ public final class DirectoryStorage implements Storage {
 
   @Override
   public void activate(VolumeId volume) throws IOException {
-    if (Files.exists(path(volume))) {
-      backing.require(path(volume));
-    }
+    var checked = withBackingFiles(volume);
+  }
+
+  @Override
+  public Image withBackingFiles(VolumeId volume) throws IOException {
+    return backing.image(path(volume), DirectoryLayout.format(volume));
   }
 
   @Override

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
 
@@ -30,9 +32,22 @@ record DiskFile(VolumeId id, Path path) {
   }
 
   /** Makes it a disk that begins as the base does, and takes room only for what is written. */
-  void makeClone(String base, DiskFormat format) throws IOException {
+  void makeClone(String name, Volume base) throws IOException {
+    // With -u, qemu-img does not open the base, and so none of the files that its header names.
+    String format = base.format().word();
     qemuImg(
-        "clone", "create", "-q", "-f", "qcow2", "-F", format.word(), "-b", base, path.toString());
+        "clone",
+        "create",
+        "-q",
+        "-f",
+        "qcow2",
+        "-u",
+        "-F",
+        format,
+        "-b",
+        name,
+        path.toString(),
+        bytes(base.size()));
   }
 
   /** Has it begin as another file; the file system keeps once what both have in common. */
@@ -43,8 +58,8 @@ record DiskFile(VolumeId id, Path path) {
   }
 
   /** Makes it larger; it takes the image's lock, so that nothing changes below a running QEMU. */
-  void grow(DiskFormat format, DiskSize size) throws IOException {
-    qemuImg("enlarge", "resize", "-q", "-f", format.word(), path.toString(), bytes(size));
+  void grow(Image image, DiskSize size) throws IOException {
+    qemuImg("enlarge", "resize", "-q", "-f", image.format().word(), image.fileName(), bytes(size));
   }
 
   private static String bytes(DiskSize size) {

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.storage.Storage;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
@@ -14,13 +16,12 @@ public final class QcowSnapshots implements VolumeSnapshots {
   private static final Pattern BITMAP =
       Pattern.compile("\"name\": \"((?:replica|rest)-[0-9a-f-]+)\",\\s*\"granularity\"");
 
-  private final String file;
+  private final Storage storage;
+  private final VolumeId disk;
 
-  /**
-   * @param file as qemu-img finds it
-   */
-  public QcowSnapshots(String file) {
-    this.file = file;
+  public QcowSnapshots(Storage storage, VolumeId disk) {
+    this.storage = storage;
+    this.disk = disk;
   }
 
   @Override
@@ -40,7 +41,7 @@ public final class QcowSnapshots implements VolumeSnapshots {
   public void take(String name) throws IOException {
     if (has(name)) { // qemu-img would make a second one
       throw new IOException(
-          "'" + file + "' has a snapshot '" + name + "' already: use another name");
+          "'" + disk + "' has a snapshot '" + name + "' already: use another name");
     }
     run("-c", name);
   }
@@ -58,6 +59,7 @@ public final class QcowSnapshots implements VolumeSnapshots {
 
   /** QEMU goes back only without the marks of what changed since a replica's moment. */
   private void forgetChanges() throws IOException {
+    String file = storage.image(disk).topFileName();
     String info = succeed(List.of("qemu-img", "info", "-f", "qcow2", "--output=json", file));
     Matcher bitmap = BITMAP.matcher(info);
     while (bitmap.find()) {
@@ -68,14 +70,14 @@ public final class QcowSnapshots implements VolumeSnapshots {
   private String run(String... action) throws IOException {
     List<String> argv = new ArrayList<>(List.of("qemu-img", "snapshot"));
     argv.addAll(List.of(action));
-    argv.add(file);
+    argv.add(storage.image(disk).topFileName());
     return succeed(argv);
   }
 
   private String succeed(List<String> argv) throws IOException {
     Program.Result result = Whole.get(() -> Program.run(argv, Program.NO_LIMIT));
     if (result.exitCode() != 0) {
-      throw new IOException("snapshot of '" + file + "' failed: " + result.errors());
+      throw new IOException("snapshot of '" + disk + "' failed: " + result.errors());
     }
     return result.output();
   }

@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.ImportVolumes;
 
@@ -62,7 +63,7 @@ public final class Receiving implements Closeable {
 
   private static String host() {
     try {
-      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+      return ReadLimit.DEFAULT.readString(Path.of("/proc/sys/kernel/hostname")).strip();
     } catch (IOException unknown) {
       return "host";
     }

@@ -12,14 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.QcowHeader;
 import org.quorate.storage.process.Program;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A disk image from outside the cluster that was found to be self-contained: it has no backing
@@ -40,10 +38,6 @@ public final class ForeignImage {
   private static final int HEAD_BYTES = 64 << 10;
 
   private static final Duration INFO_LIMIT = Duration.ofSeconds(30);
-
-  /** In the output of qemu-img info; the sizes of child nodes are indented further. */
-  private static final Pattern VIRTUAL_SIZE =
-      Pattern.compile("(?m)^ {4}\"virtual-size\": ([0-9]{1,18})\\b");
 
   private final FileRange content;
   private final String format;
@@ -142,13 +136,13 @@ public final class ForeignImage {
 
   /** The image as the source of a qemu-img command. */
   public List<String> arguments() throws IOException {
-    Map<String, @Nullable Object> node = new LinkedHashMap<>();
+    Map<String, Object> node = new LinkedHashMap<>();
     node.put("driver", format);
     node.put("file", content.node());
     if (!format.equals(RAW)) {
-      node.put("backing", null);
+      node.put("backing", BlockOptions.NO_BACKING);
     }
-    return List.of("-f", format, QemuJson.fileName(node));
+    return List.of("-f", format, BlockOptions.fileName(node));
   }
 
   /**
@@ -160,12 +154,11 @@ public final class ForeignImage {
     List<String> argv = new ArrayList<>(List.of("qemu-img", "info", "--output=json"));
     argv.addAll(arguments());
     Program.Result info = Program.run(argv, INFO_LIMIT);
-    Matcher size = VIRTUAL_SIZE.matcher(info.output());
-    if (info.exitCode() != 0 || !size.find()) {
+    if (info.exitCode() != 0) {
       String why = info.errors().replaceFirst("^qemu-img: Could not open 'json:.*}': ", "");
       throw new InvalidInput("'" + label() + "' cannot be read: " + why);
     }
-    long bytes = Long.parseLong(size.group(1));
+    long bytes = JsonMapper.shared().readTree(info.output()).path("virtual-size").asLong(0);
     if (bytes == 0) {
       throw new InvalidInput("'" + label() + "' is empty: copy or upload it again");
     }

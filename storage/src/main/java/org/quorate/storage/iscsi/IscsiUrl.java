@@ -1,13 +1,13 @@
 package org.quorate.storage.iscsi;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -30,7 +30,7 @@ public final class IscsiUrl {
 
   static Optional<String> initiatorName(Path file) {
     try {
-      Matcher name = NAME.matcher(Files.readString(file));
+      Matcher name = NAME.matcher(ReadLimit.DEFAULT.readString(file));
       return name.find() ? Optional.of(name.group(1)) : Optional.empty();
     } catch (IOException absent) {
       return Optional.empty();

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.Flag;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.block.Programs;
 import org.quorate.storage.ceph.CephClient;
@@ -154,7 +155,9 @@ public final class Mounts {
     options.add("secretfile=" + key);
     name.ifPresent(one -> options.add("mds_namespace=" + one));
     String monitors =
-        CephConfig.parse(Files.readString(client.config())).global("mon_host").orElse("");
+        CephConfig.parse(ReadLimit.DEFAULT.readString(client.config()))
+            .global("mon_host")
+            .orElse("");
     return words("ceph", joined(options, more), CephClient.monitors(monitors) + ":" + subdirectory);
   }
 

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
@@ -24,6 +25,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.Programs;
 import org.quorate.storage.directory.QcowSnapshots;
+import org.quorate.storage.image.Image;
 
 /**
  * The disks of an {@code nfs} storage that is not mounted: QEMU opens them itself. They are the
@@ -54,7 +56,7 @@ public final class NfsStorage implements Storage {
   /** Whether this host's kernel has no NFS, built in or as a module, and libnfs can stand in. */
   public static boolean isNeeded(StorageDefinition definition) throws IOException {
     return definition.type().equals("nfs")
-        && !Files.readString(Path.of("/proc/filesystems")).contains("\tnfs\n")
+        && !ReadLimit.DEFAULT.readString(Path.of("/proc/filesystems")).contains("\tnfs\n")
         && !Files.exists(Path.of("/lib/modules", System.getProperty("os.version"), "kernel/fs/nfs"))
         && Libnfs.isInstalled();
   }
@@ -89,6 +91,15 @@ public final class NfsStorage implements Storage {
           .orElseThrow(() -> new IOException("'" + volume + "' is not a qcow2 file"))
           .requireAlone("'" + volume + "'");
     }
+  }
+
+  @Override
+  public Image withBackingFiles(VolumeId volume) throws IOException {
+    DiskFormat format = DirectoryLayout.format(volume);
+    if (format == DiskFormat.QCOW2 && find(volume).isPresent()) {
+      activate(volume);
+    }
+    return new Image(address(volume), format);
   }
 
   private Optional<QcowHeader> header(NfsExport export, VolumeId volume) throws IOException {
@@ -208,8 +219,9 @@ public final class NfsStorage implements Storage {
 
   private Volume sized(String how, VolumeId volume, DiskSize size) throws IOException {
     DiskFormat format = DirectoryLayout.format(volume);
+    String file = how.equals("create") ? address(volume) : image(volume).fileName();
     Programs.REAL.runToEnd(
-        List.of("qemu-img", how, "-q", "-f", format.word(), address(volume), "" + size.bytes()));
+        List.of("qemu-img", how, "-q", "-f", format.word(), file, "" + size.bytes()));
     return new Volume(volume, format, size);
   }
 
@@ -287,7 +299,7 @@ public final class NfsStorage implements Storage {
   @Override
   public Optional<VolumeSnapshots> snapshots(VolumeId disk) {
     return DirectoryLayout.format(disk) == DiskFormat.QCOW2
-        ? Optional.of(new QcowSnapshots(address(disk)))
+        ? Optional.of(new QcowSnapshots(this, disk))
         : Optional.empty();
   }
 

@@ -15,6 +15,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
@@ -31,6 +32,7 @@ import org.quorate.storage.block.Programs;
 import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.DirectoryStorage;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.iscsi.IscsiStorage;
 import org.quorate.storage.mount.Mounts;
 import org.quorate.storage.nfs.NfsStorage;
@@ -73,7 +75,7 @@ public final class Storages {
   /** What storage.cfg says now. */
   public StorageConfig config() throws IOException {
     try {
-      ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(storageCfg));
+      ByteBuffer bytes = ByteBuffer.wrap(ReadLimit.DEFAULT.readBytes(storageCfg));
       Parsed last = parsed;
       if (last == null || !last.bytes().equals(bytes)) {
         last = new Parsed(bytes, StorageConfig.parse(FileText.of(bytes.array())));
@@ -142,6 +144,19 @@ public final class Storages {
     return storage(volume.storage()).address(volume);
   }
 
+  /** As {@link Storage#image}. */
+  public Image image(VolumeId volume) throws IOException {
+    return storage(volume.storage()).image(volume);
+  }
+
+  /** Activates a volume, and tells how QEMU is to open it. */
+  public Image open(VolumeId volume) throws IOException {
+    volume.requireDrive();
+    Storage storage = storage(volume.storage());
+    storage.activate(volume);
+    return storage.image(volume);
+  }
+
   /** The volume as it is; empty when there is none. */
   public Optional<Volume> find(VolumeId volume) throws IOException {
     return storage(volume.storage()).find(volume);
@@ -150,6 +165,7 @@ public final class Storages {
   /** As {@link Storage#grow}. */
   public Volume grow(VolumeId volume, DiskSize size, boolean inUse)
       throws IOException, InterruptedException {
+    volume.requireDrive();
     guard().requireNoNeed(volume);
     new VolumeChains(this).require(VolumeChains.Operation.RESIZE, volume);
     return storage(volume.storage()).grow(volume, size, inUse);
@@ -183,12 +199,18 @@ public final class Storages {
   }
 
   /**
-   * Checks what {@link #free(VolumeId)} checks, without changing anything.
+   * Checks a user's request to free a volume, without changing anything: what {@link
+   * #free(VolumeId)} checks, and that its owner is not protected.
    *
    * @throws InvalidInput with the reason
    */
   public void requireFreeable(VolumeId volume) throws IOException {
     guard().require("free", volume, VolumeGuard.NO_EXEMPTION);
+    if (VolumeUsage.hasProtectedOwner(etcPve.resolve("nodes"), volume)) {
+      throw new InvalidInput(
+          "VM %s is protected: set its option 'protection' to 0 to remove its disk '%s'"
+              .formatted(volume.owner().orElseThrow(), volume));
+    }
   }
 
   /**

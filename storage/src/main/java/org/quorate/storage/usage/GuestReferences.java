@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.OptionLine;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Reads the volumes and paths that the cluster's VMs and containers name. It is more lenient than
@@ -38,9 +40,26 @@ final class GuestReferences {
   /** A file that moves between nodes during one pass is found by the next. */
   private static final int MAX_PASSES = 10;
 
+  private static final String PROTECTION = "protection:";
+
   private record GuestFile(VmId guest, NodeName node, Path path) {}
 
   private GuestReferences() {}
+
+  /** Whether a guest of any node has the option {@code protection} set. */
+  static boolean isProtected(Path nodes, VmId guest) throws IOException {
+    for (GuestFile file : files(nodes)) {
+      if (file.guest().equals(guest)) {
+        return FileText.of(ReadLimit.DEFAULT.readBytes(file.path()))
+            .text()
+            .lines()
+            .takeWhile(line -> !line.startsWith("["))
+            .filter(line -> line.startsWith(PROTECTION))
+            .anyMatch(line -> !Flag.isOff(line.substring(PROTECTION.length()).strip()));
+      }
+    }
+    return false;
+  }
 
   /**
    * @param nodes normally {@code /etc/pve/nodes}
@@ -59,7 +78,8 @@ final class GuestReferences {
       }
       for (GuestFile file : unread) {
         try {
-          references.addAll(parse(file, FileText.of(Files.readAllBytes(file.path())).text()));
+          references.addAll(
+              parse(file, FileText.of(ReadLimit.DEFAULT.readBytes(file.path())).text()));
           done.add(file);
         } catch (NoSuchFileException movedOrRemoved) {
           continue;

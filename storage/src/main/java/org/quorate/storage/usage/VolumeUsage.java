@@ -96,4 +96,14 @@ public final class VolumeUsage {
     Optional<VolumeId> base = named.origin();
     return aliases.same(volume, named) || (base.isPresent() && aliases.same(volume, base.get()));
   }
+
+  /**
+   * Whether the guest that owns a volume is protected, whether or not it names the volume.
+   *
+   * @param nodes normally {@code /etc/pve/nodes}
+   */
+  public static boolean hasProtectedOwner(Path nodes, VolumeId volume) throws IOException {
+    Optional<VmId> owner = volume.owner();
+    return owner.isPresent() && GuestReferences.isProtected(nodes, owner.get());
+  }
 }

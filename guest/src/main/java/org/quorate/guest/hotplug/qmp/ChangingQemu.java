@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.config.Throttle;
-import org.quorate.guest.qemu.Image;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.process.Program;
 import tools.jackson.databind.JsonNode;
 
@@ -83,15 +83,10 @@ public final class ChangingQemu {
   }
 
   private static Map<String, Object> node(String name, Image image) {
-    return Map.of(
-        "driver",
-        image.format().word(),
-        "node-name",
-        name,
-        "read-only",
-        true,
-        "file",
-        image.layer(false));
+    Map<String, Object> node = image.node();
+    node.put("node-name", name);
+    node.put("read-only", true);
+    return node;
   }
 
   /** A guest that has the medium in use can unmount it before the tray is opened by force. */

@@ -15,6 +15,7 @@ import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * Which guests are on their way, beside their pid files: gone after a reboot, like the guests. A
@@ -126,7 +127,9 @@ public final class Marks {
 
   private static Optional<Mark> read(Path file) throws IOException {
     try {
-      return Files.size(file) > MAX_BYTES ? Optional.empty() : Mark.parse(Files.readString(file));
+      return Files.size(file) > MAX_BYTES
+          ? Optional.empty()
+          : Mark.parse(ReadLimit.DEFAULT.readString(file));
     } catch (NoSuchFileException none) {
       return Optional.empty();
     }

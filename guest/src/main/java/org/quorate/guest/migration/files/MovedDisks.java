@@ -15,6 +15,7 @@ import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -79,7 +80,7 @@ public final class MovedDisks {
     try {
       return Files.size(file) > MAX_BYTES
           ? Optional.empty()
-          : Optional.of(parse(Files.readAllLines(file)));
+          : Optional.of(parse(ReadLimit.DEFAULT.readLines(file)));
     } catch (NoSuchFileException none) {
       return Optional.empty();
     } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {

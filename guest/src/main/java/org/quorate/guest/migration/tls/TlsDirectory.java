@@ -16,6 +16,7 @@ import java.util.Set;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * The node's certificate, its key and the cluster's authority under the names that QEMU's {@code
@@ -82,7 +83,7 @@ public final class TlsDirectory implements AutoCloseable {
   private void copy(Path from, String name) throws IOException {
     byte[] content;
     try {
-      content = Files.readAllBytes(from);
+      content = ReadLimit.DEFAULT.readBytes(from);
     } catch (NoSuchFileException missing) {
       throw new IOException(
           "'" + from + "' is missing: quorate-api makes it when /etc/pve can be written", missing);

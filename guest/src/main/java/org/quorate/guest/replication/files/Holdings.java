@@ -17,6 +17,7 @@ import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * What this node has of other nodes' guests, a file for each, which a crash leaves whole:
@@ -69,7 +70,7 @@ public final class Holdings {
   public Holding read(VmId guest) throws IOException {
     Path file = file(guest);
     try {
-      return Files.size(file) > MAX_BYTES ? Holding.NONE : parse(Files.readAllLines(file));
+      return Files.size(file) > MAX_BYTES ? Holding.NONE : parse(ReadLimit.DEFAULT.readLines(file));
     } catch (NoSuchFileException none) {
       return Holding.NONE;
     } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {

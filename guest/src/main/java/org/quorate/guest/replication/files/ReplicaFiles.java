@@ -8,6 +8,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.guest.blocks.DurableWrites;
@@ -20,6 +21,8 @@ import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.BlockOptions;
+import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.process.Program;
 
@@ -86,22 +89,17 @@ final class ReplicaFiles implements ReplicaStore {
       throw new InvalidInput("'" + disk.volume() + "' does not arrive any more: begin again");
     }
     boolean onTop = Files.exists(changes);
-    return new Destination(
-        onTop ? changes : whole,
-        Map.of(
-            "driver",
-            onTop ? DiskFormat.QCOW2.word() : disk.format().word(),
-            "discard",
-            "unmap",
-            "file",
-            Map.of(
-                "driver",
-                "file",
-                "filename",
-                (onTop ? changes : whole).toString(),
-                "discard",
-                "unmap")),
-        false);
+    Image image = onTop ? overlay(disk.volume()) : new Image(whole.toString(), disk.format());
+    Map<String, Object> options = image.options(false);
+    options.put("discard", "unmap");
+    options.put("file.discard", "unmap");
+    return new Destination(onTop ? changes : whole, BlockOptions.nested(options), false);
+  }
+
+  /** The changes with the replica as their backing file. */
+  private Image overlay(VolumeId volume) throws IOException {
+    return new Image(
+        changes(volume).toString(), DiskFormat.QCOW2, true, Optional.of(storages.image(volume)));
   }
 
   private void create(CopiedDisk disk, Path fresh) throws IOException {
@@ -112,7 +110,7 @@ final class ReplicaFiles implements ReplicaStore {
     List<String> argv = new ArrayList<>(List.of("qemu-img", "create", "-q"));
     if (disk.basis() == Basis.REPLICA) {
       String behind = String.valueOf(path.getFileName());
-      argv.addAll(List.of("-f", "qcow2", "-F", disk.format().word(), "-b", behind));
+      argv.addAll(List.of("-f", "qcow2", "-u", "-F", disk.format().word(), "-b", behind));
     } else {
       argv.addAll(List.of("-f", disk.format().word()));
     }
@@ -142,7 +140,8 @@ final class ReplicaFiles implements ReplicaStore {
     if (Files.exists(replica)) {
       storages.requireExclusive("overwrite", volume, guest);
       try (DurableWrites writes = DurableWrites.toExisting(replica.toString())) {
-        writes.run("commit", List.of("-q", "-d", "-f", "qcow2", changes.toString()), done -> {});
+        writes.run(
+            "commit", List.of("-q", "-d", "-f", "qcow2", overlay(volume).fileName()), done -> {});
       }
     }
     Files.delete(changes);
@@ -218,7 +217,7 @@ final class ReplicaFiles implements ReplicaStore {
   @Override
   public void mark(CopiedDisk disk, String bitmap) throws IOException {
     if (disk.format() == DiskFormat.QCOW2) {
-      String path = storages.path(disk.volume()).toString();
+      String path = storages.image(disk.volume()).topFileName();
       run(List.of("qemu-img", "bitmap", "--add", "-g", "65536", path, bitmap), "");
     }
   }

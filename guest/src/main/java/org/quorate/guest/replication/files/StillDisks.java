@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.replication.Point;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -77,7 +78,7 @@ public final class StillDisks {
 
   private List<String> lines(VmId guest) throws IOException {
     try {
-      return Files.readAllLines(file(guest));
+      return ReadLimit.DEFAULT.readLines(file(guest));
     } catch (NoSuchFileException none) {
       return List.of();
     }

@@ -1,4 +1,4 @@
-package org.quorate.guest.qemu;
+package org.quorate.storage.image;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,0 +1,92 @@
+package org.quorate.storage.image;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.storage.DiskFormat;
+
+/**
+ * Follows the backing files of a disk in QEMU's place, and only where its storage allows them.
+ *
+ * @param allowed whether the second file may be the backing file of the first; both are normalized
+ */
+public record BackingChain(BiPredicate<Path, Path> allowed) {
+  /** More than clones of clones make; a circular chain ends here. */
+  public static final int MAX_LENGTH = 64;
+
+  /** To QEMU a colon ends the name of a protocol, {@code nbd:} or {@code json:}. */
+  private static final Pattern FILE = Pattern.compile("[^:\\p{Cntrl}]+");
+
+  private static final String REMEDY = ": make it whole with 'qemu-img convert'";
+
+  /**
+   * A disk with its backing files. One that does not exist has none.
+   *
+   * @throws InvalidInput if a header refers to a file that is not allowed
+   * @throws IOException if a backing file is missing
+   */
+  public Image of(Path disk, DiskFormat format) throws IOException {
+    return Files.exists(disk) ? of(disk, disk, format, 0) : new Image(disk.toString(), format);
+  }
+
+  private Image of(Path disk, Path file, DiskFormat format, int depth) throws IOException {
+    Optional<QcowFile> header =
+        format == DiskFormat.QCOW2 ? Optional.of(QcowFile.read(file)) : Optional.empty();
+    Optional<Path> next = header.flatMap(qcow -> next(file, qcow));
+    if (next.isEmpty()) {
+      return new Image(file.toString(), format);
+    }
+    if (depth == MAX_LENGTH) {
+      throw new InvalidInput("'" + disk + "' has more than " + MAX_LENGTH + " files behind it");
+    }
+    if (!Files.exists(next.get())) {
+      throw new IOException(
+          "'" + disk + "' cannot be read without '" + next.get() + "', which does not exist");
+    }
+    Image backing = of(disk, next.get(), format(file, header.get(), next.get()), depth + 1);
+    return new Image(file.toString(), format, true, Optional.of(backing));
+  }
+
+  /**
+   * The backing file that a header names; it need not exist.
+   *
+   * @throws InvalidInput if it is not allowed, or the image has an external data file
+   */
+  public Optional<Path> next(Path file, QcowFile header) {
+    if (header.external()) {
+      throw new InvalidInput("'" + file + "' keeps its content in another file" + REMEDY);
+    }
+    return header
+        .backing()
+        .map(
+            name ->
+                Optional.of(name)
+                    .filter(FILE.asMatchPredicate())
+                    .map(valid -> file.resolveSibling(valid).normalize())
+                    .filter(backing -> allowed.test(file, backing))
+                    .orElseThrow(
+                        () ->
+                            new InvalidInput(
+                                "'%s' has the backing file '%s', which is no disk of its storage that belongs to the same VM or to a template%s"
+                                    .formatted(file, Quoted.of(name), REMEDY))));
+  }
+
+  /** The name decides, as for every volume: a guest can write any header into a raw disk. */
+  private static DiskFormat format(Path file, QcowFile header, Path backing) {
+    String name = backing.toString();
+    Optional<String> declared = header.backingFormat();
+    String format =
+        name.endsWith(".qcow2") ? "qcow2" : name.endsWith(".raw") ? "raw" : declared.orElse("");
+    if (!format.matches("raw|qcow2") || !declared.orElse(format).equals(format)) {
+      throw new InvalidInput(
+          "'%s' declares the format '%s' for its backing file '%s', which must be raw or qcow2 and match that file's name: correct it with 'qemu-img rebase -u'"
+              .formatted(file, Quoted.of(declared.orElse("")), backing));
+    }
+    return DiskFormat.parse(format);
+  }
+}

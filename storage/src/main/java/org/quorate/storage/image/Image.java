@@ -1,0 +1,113 @@
+package org.quorate.storage.image;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.iscsi.IscsiUrl;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A disk image as QEMU and its tools are told to open it: every file with its format, so that they
+ * neither probe a format nor follow the backing file in a header. Get a volume's from {@code
+ * Storages.image}, which finds and checks its backing files.
+ *
+ * @param address a path, or a place on the network as {@link org.quorate.storage.Storage#address}
+ *     gives it
+ * @param locked whether QEMU takes the image's lock, which stops a second QEMU from writing to it;
+ *     without it only where the former instance is proven gone and its lock is still there
+ * @param backing of a qcow2 image; without one, unallocated clusters read as zeros
+ */
+public record Image(String address, DiskFormat format, boolean locked, Optional<Image> backing) {
+  private static final String JSON = "json:";
+
+  /** A locked image without a backing file. */
+  public Image(String address, DiskFormat format) {
+    this(address, format, true, Optional.empty());
+  }
+
+  /** The same chain, with or without image locks. */
+  public Image withLocks(boolean locks) {
+    return new Image(address, format, locks, backing.map(next -> next.withLocks(locks)));
+  }
+
+  /** A byte-for-byte copy of the top file at another address. */
+  public Image copiedTo(String copy) {
+    return new Image(copy, format, locked, backing);
+  }
+
+  /** Whether the host itself has it, as a file or a device. */
+  public boolean isLocal() {
+    return address.startsWith("/");
+  }
+
+  /** Whether a node that QEMU tells of as {@code file} is the volume at that address. */
+  public static boolean isShownAs(String address, String file) {
+    if (NetworkDisk.isOne(address)) {
+      return address.equals(file) || NetworkDisk.isShownAs(address, file);
+    }
+    if (!file.startsWith(JSON)) {
+      return address.equals(file);
+    }
+    try { // QEMU shows the options of a node whose backing file it was told
+      var node = JsonMapper.shared().readTree(file.substring(JSON.length()));
+      return node.path("file").path("filename").asString("").equals(address);
+    } catch (JacksonException truncated) {
+      return false;
+    }
+  }
+
+  /**
+   * The protocol node below the format, with dotted keys.
+   *
+   * @param cdrom whether a device is a CD drive
+   */
+  public Map<String, String> layer(boolean cdrom) {
+    if (NetworkDisk.isOne(address)) {
+      return NetworkDisk.layer(address);
+    }
+    Map<String, String> layer = new LinkedHashMap<>();
+    String device = cdrom ? "host_cdrom" : "host_device";
+    boolean isDevice = address.startsWith("/dev/") && !address.startsWith("/dev/shm/");
+    layer.put("driver", isDevice ? device : "file");
+    layer.put("locking", locked ? "on" : "off");
+    layer.put("filename", address);
+    return layer;
+  }
+
+  /** The whole chain as options with dotted keys; the caller may add more. */
+  public Map<String, Object> options(boolean cdrom) {
+    Map<String, Object> options = new LinkedHashMap<>();
+    options.put("driver", format.word());
+    layer(cdrom).forEach((key, value) -> options.put("file." + key, value));
+    if (format == DiskFormat.QCOW2) {
+      options.put("backing", backing.<Object>map(Image::node).orElse(BlockOptions.NO_BACKING));
+    }
+    return options;
+  }
+
+  /** The whole chain as arguments of {@code blockdev-add}; the caller may add more. */
+  public Map<String, Object> node() {
+    return BlockOptions.nested(options(false));
+  }
+
+  /** The file name for qemu-img and qemu-nbd. A raw image also needs its format given. */
+  public String fileName() {
+    return format == DiskFormat.RAW ? IscsiUrl.forQemuImg(address) : BlockOptions.fileName(node());
+  }
+
+  /**
+   * The file name for commands that read or change only the top file's metadata, such as {@code
+   * info}, {@code bitmap} and {@code snapshot}. Some of them reject options of a backing file.
+   */
+  public String topFileName() {
+    return new Image(address, format, locked, Optional.empty()).fileName();
+  }
+
+  /** Format and file name, for qemu-img. */
+  public List<String> arguments() {
+    return List.of("-f", format.word(), fileName());
+  }
+}
