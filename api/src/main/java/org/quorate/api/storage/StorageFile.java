@@ -30,6 +30,11 @@ public final class StorageFile {
     return file.read();
   }
 
+  /** The text of datacenter.cfg, which has the proxy for downloads; empty when there is none. */
+  String datacenter() throws IOException {
+    return tree.read("datacenter.cfg").orElse("");
+  }
+
   /** As {@link SectionFile#edit}. */
   public void edit(Optional<String> seen, UnaryOperator<SectionConfig> edit) {
     file.edit(seen, edit);

@@ -97,7 +97,7 @@ public final class StorageMethods implements MethodSet {
             }));
     methods.addAll(new DefinitionMethods(storages, file).methods());
     methods.addAll(new ContentMethods(storages, uses).methods());
-    methods.addAll(new TransferMethods(storages).methods());
+    methods.addAll(new TransferMethods(storages, file).methods());
     methods.addAll(new PruneMethods(storages).methods());
     methods.addAll(new ScanMethods(new Scan(Programs.REAL)).methods());
     return methods;

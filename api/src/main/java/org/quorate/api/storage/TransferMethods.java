@@ -18,6 +18,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.storage.download.Download;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
 import org.quorate.storage.DiskSize;
@@ -35,8 +36,10 @@ final class TransferMethods implements MethodSet {
   private static final long RESERVE = 64L << 20;
 
   private final Storages storages;
+  private final StorageFile configuration;
 
-  TransferMethods(Storages storages) {
+  TransferMethods(Storages storages, StorageFile configuration) {
+    this.configuration = configuration;
     this.storages = storages;
   }
 
@@ -161,8 +164,7 @@ final class TransferMethods implements MethodSet {
     String name = call.string("filename");
     boolean packed = call.optional("compression").isPresent();
     Checksum checksum = Checksum.of(call);
-    Download download =
-        new Download(call.flag("verify-certificates", true), ForbiddenAddresses::refusal);
+    Download download = downloads(call);
     try (Receiving look = storages.files(storage).receive(content, name)) {
       requireNew(look);
     }
@@ -172,7 +174,7 @@ final class TransferMethods implements MethodSet {
             storage.value(),
             call.user(),
             log -> {
-              log.line("downloading " + uri + " to " + storage);
+              log.line("downloading " + Download.shown(uri) + " to " + storage);
               Download.File file = download.open("GET", uri);
               try (InputStream in = file.content();
                   InputStream plain = packed ? new GZIPInputStream(in) : in;
@@ -189,6 +191,10 @@ final class TransferMethods implements MethodSet {
         .toString();
   }
 
+  private Download downloads(Call call) throws IOException {
+    return Download.of(call.flag("verify-certificates", true), configuration.datacenter());
+  }
+
   private static void requireNew(Receiving file) {
     if (file.replaces()) {
       throw ApiException.failed(
@@ -197,9 +203,7 @@ final class TransferMethods implements MethodSet {
   }
 
   private Object metadata(Call call) throws IOException, InterruptedException {
-
-    Download download =
-        new Download(call.flag("verify-certificates", true), ForbiddenAddresses::refusal);
+    Download download = downloads(call);
     Download.File file = download.open("HEAD", Download.uri(call.string("url")));
     file.content().close();
     Map<String, Object> row = new LinkedHashMap<>();

@@ -48,7 +48,7 @@ final class ConfigReader {
     String text = raw.replaceAll("^[\\s\\h]+|[\\s\\h]+$", "");
     Matcher m = HEADER.matcher(text);
     if (!m.matches()) {
-      skip(number, "'" + Quoted.of(text) + "' is not a section header");
+      skip(number, "'" + Quoted.line(text) + "' is not a section header");
       openSkipped(raw);
     } else if (!names.add(m.group(1))) {
       skip(number, "section '" + m.group(1) + "' is there a second time");
@@ -78,7 +78,7 @@ final class ConfigReader {
   private void option(String raw, int number) {
     OptionLine option = OptionLine.read(raw).orElse(null);
     if (option == null) {
-      skip(number, "'" + Quoted.of(raw) + "' is not an option 'key: value'");
+      skip(number, "'" + Quoted.line(raw) + "' is not an option 'key: value'");
       keep(raw);
     } else if (!keys.add(option.key())) {
       skip(number, "option '" + Quoted.of(option.key()) + "' is given twice");

@@ -1,11 +1,15 @@
-package org.quorate.api.storage;
+package org.quorate.api.storage.download;
 
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Where nobody may have this node fetch files from: the node itself, its link, and the places where
@@ -23,19 +27,35 @@ final class ForbiddenAddresses {
   private static final String NAT64 = "0064ff9b0000000000000000";
   private static final String SIX_TO_FOUR = "2002";
 
-  private ForbiddenAddresses() {}
+  private final Set<InetAddress> own;
+
+  /**
+   * @param own the addresses of the node's interfaces
+   */
+  ForbiddenAddresses(Set<InetAddress> own) {
+    this.own = Set.copyOf(own);
+  }
+
+  /** With the addresses that this node's interfaces have now. */
+  static ForbiddenAddresses ofThisNode() throws SocketException {
+    return new ForbiddenAddresses(
+        NetworkInterface.networkInterfaces()
+            .flatMap(NetworkInterface::inetAddresses)
+            .collect(Collectors.toSet()));
+  }
 
   /** Why an address must not be fetched from; empty when it is an ordinary one. */
-  static Optional<String> refusal(InetAddress address) {
+  Optional<String> refusal(InetAddress address) {
     byte[] bytes = address.getAddress();
     boolean forbidden =
-        address.isLoopbackAddress()
+        own.contains(address)
+            || address.isLoopbackAddress()
             || address.isAnyLocalAddress()
             || address.isLinkLocalAddress()
             || address.isMulticastAddress()
             || bytes.length == 4 && (bytes[0] == 0 || bytes[0] == (byte) 0xff)
             || METADATA.contains(HexFormat.ofDelimiter(".").formatHex(bytes, 0, 4));
-    return forbidden || embedded(bytes).flatMap(ForbiddenAddresses::refusal).isPresent()
+    return forbidden || embedded(bytes).flatMap(this::refusal).isPresent()
         ? Optional.of(
             "'"
                 + address.getHostAddress()

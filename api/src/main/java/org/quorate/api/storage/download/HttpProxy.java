@@ -1,0 +1,59 @@
+package org.quorate.api.storage.download;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
+
+/**
+ * The option {@code http_proxy} of datacenter.cfg: {@code http://USER:PASSWORD@HOST:PORT/}.
+ *
+ * @param authorization the value of the header {@code Proxy-Authorization}
+ */
+record HttpProxy(String host, int port, Optional<Secret> authorization) {
+  private static final String OPTION = "http_proxy:";
+  private static final int MAX_PORT = 65_535;
+  private static final Pattern URL =
+      Pattern.compile(
+          "(?i)(?:http://|(?![a-z0-9]+://))(?:(.*)@)?([a-z0-9._-]+|\\[[0-9a-f:.]+\\])(?::([0-9]{1,5}))?/?");
+
+  /**
+   * The proxy that the text of datacenter.cfg names.
+   *
+   * @throws InvalidInput if the value is no proxy; the message does not repeat it
+   */
+  static Optional<HttpProxy> of(String datacenter) {
+    return datacenter
+        .lines()
+        .map(String::strip)
+        .filter(line -> line.startsWith(OPTION))
+        .map(line -> line.substring(OPTION.length()).strip())
+        .filter(value -> !value.isEmpty())
+        .findFirst()
+        .map(HttpProxy::parse);
+  }
+
+  private static HttpProxy parse(String value) {
+    Matcher url = URL.matcher(value);
+    int port = !url.matches() ? 0 : url.group(3) == null ? 80 : Integer.parseInt(url.group(3));
+    if (port < 1 || port > MAX_PORT) {
+      throw new InvalidInput(
+          "cannot download: http_proxy in datacenter.cfg is not valid. Set it to"
+              + " http://HOST:PORT/ or http://USER:PASSWORD@HOST:PORT/");
+    }
+    return new HttpProxy(
+        url.group(2), port, Optional.ofNullable(url.group(1)).map(HttpProxy::basic));
+  }
+
+  /** RFC 7617. A '%' that begins no escape stands for itself. */
+  private static Secret basic(String userInfo) {
+    String escaped = userInfo.replace("+", "%2B").replaceAll("%(?!\\p{XDigit}{2})", "%25");
+    String plain = URLDecoder.decode(escaped, StandardCharsets.UTF_8);
+    byte[] pair = (userInfo.contains(":") ? plain : plain + ":").getBytes(StandardCharsets.UTF_8);
+    return Secret.of("Basic " + Base64.getEncoder().encodeToString(pair));
+  }
+}
