@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.quorate.guest.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.process.Program;
 
 /** Volumes that are copied, and descriptors of other products that are looked at. */
 class ImportMethodsTest {
@@ -75,6 +77,27 @@ class ImportMethodsTest {
   void aDiskInUseIsNotCopied() {
     assertThatThrownBy(() -> copy("100%2Fvm-100-disk-0.raw", "local:101/vm-101-disk-0.raw"))
         .hasMessageContaining("is in use by VM 100");
+  }
+
+  @Test
+  void theDisksOfAnOvaAreNamedAsImportFromTakesThem() throws Exception {
+    Files.write(dir.resolve("my disk.raw"), new byte[1 << 20]);
+    Files.writeString(
+        dir.resolve("web.ovf"),
+        """
+        <Envelope><File href="my%20disk.raw" id="f"/><Disk diskId="d" fileRef="f"/><VirtualSystem>
+        <Item><HostResource>/disk/d</HostResource><ResourceType>17</ResourceType></Item>
+        </VirtualSystem></Envelope>""");
+    String ova = Files.createDirectories(dir.resolve("a/import")).resolve("web.ova").toString();
+    List<String> tar = List.of("tar", "-cf", ova, "-C", dir.toString(), "web.ovf", "my disk.raw");
+    assertThat(Program.run(tar, Duration.ofSeconds(30)).exitCode()).isZero();
+    Object answer =
+        table.answer(
+            Verb.GET,
+            "/nodes/node1/storage/local/import-metadata",
+            Map.of("volume", "import/web.ova"),
+            new TasksAtOnce(NODE, log));
+    assertThat(answer).asString().contains("disks={scsi0=local:import/web.ova/my_disk.raw}");
   }
 
   @Test
