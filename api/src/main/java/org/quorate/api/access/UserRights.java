@@ -112,7 +112,7 @@ record UserRights(UserFiles users) {
     if (call.may(GROUPS, privileges)) {
       return true;
     }
-    UserFile file = users.file();
+    UserFile file = users.fileOf(call);
     return file.groupsOf(user).stream().anyMatch(name -> call.may(GROUPS + "/" + name, privileges));
   }
 

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
+import org.quorate.api.Call;
 import org.quorate.api.FileLock;
 import org.quorate.api.Privileges;
 import org.quorate.api.access.users.Decision;
@@ -66,6 +67,11 @@ public final class UserFiles implements Privileges {
 
   public UserFile file() {
     return read().file();
+  }
+
+  /** The file that decided the caller's rights. It is not read again, so lists may ask per row. */
+  public UserFile fileOf(Call call) {
+    return call.rights() instanceof Rights rights ? rights.decision().file() : file();
   }
 
   public Decision decision() {

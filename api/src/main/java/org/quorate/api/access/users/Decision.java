@@ -70,6 +70,10 @@ public final class Decision {
     }
   }
 
+  public UserFile file() {
+    return file;
+  }
+
   private static void add(Map<String, List<String>> lists, String key, String item) {
     lists.computeIfAbsent(key, k -> new ArrayList<>()).add(item);
   }

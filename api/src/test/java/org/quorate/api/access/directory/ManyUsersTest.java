@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
@@ -29,6 +30,7 @@ import org.quorate.api.access.UserMethods;
 import org.quorate.api.access.factors.SecondFactors;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.ha.files.Tree;
+import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
 
 /**
@@ -46,10 +48,22 @@ class ManyUsersTest {
   @TempDir private Path etcPve;
 
   @ParameterizedTest
-  @ValueSource(strings = {"users", "groups", "acl", "permissions", "tfa", "delete role", "sync"})
+  @ValueSource(
+      strings = {
+        "users",
+        "groups",
+        "acl",
+        "permissions",
+        "tfa",
+        "users without rights",
+        "tfa without rights",
+        "delete role",
+        "sync"
+      })
   void fourTimesTheUsersAreAboutFourTimesTheWork(String operation) throws IOException {
     allocatedBytes(operation, 10); // Loads the classes.
     long few = allocatedBytes(operation, FEW);
+    assertThat(few / FEW).as("bytes per user; reading the file takes 1 MiB").isLessThan(100_000);
     assertThat(allocatedBytes(operation, FEW * FACTOR)).isLessThan(few * FACTOR * 3 / 2);
   }
 
@@ -90,6 +104,12 @@ class ManyUsersTest {
       var unused =
           switch (operation) {
             case "users" -> table.answer(Verb.GET, "/access/users", Map.of("full", "1"), NO_TASKS);
+            case "users without rights", "tfa without rights" ->
+                table.answer(
+                    table.find(Verb.GET, "/access/" + operation.replace(" without rights", "")),
+                    new Caller(UserId.parse("u0@co"), "127.0.0.1", null, null, false),
+                    Map.of(),
+                    NO_TASKS);
             case "delete role" -> table.answer(Verb.DELETE, "/access/roles/R", Map.of(), NO_TASKS);
             case "sync" ->
                 RealmSync.of(
