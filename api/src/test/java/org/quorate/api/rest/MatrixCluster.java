@@ -1,0 +1,155 @@
+package org.quorate.api.rest;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.quorate.api.Dispatcher;
+import org.quorate.api.Method;
+import org.quorate.api.MethodTable;
+import org.quorate.api.OnBehalf;
+import org.quorate.api.Parameters;
+import org.quorate.api.Tasks;
+import org.quorate.api.access.ApiTokens;
+import org.quorate.api.access.Sessions;
+import org.quorate.api.access.TicketKeys;
+import org.quorate.api.access.files.UserFiles;
+import org.quorate.api.console.Consoles;
+import org.quorate.api.console.NodeConsoles;
+import org.quorate.api.daemon.ApiDaemon;
+import org.quorate.api.daemon.ApiSettings;
+import org.quorate.api.forward.HttpsNodes;
+import org.quorate.api.pki.ClusterKeys;
+import org.quorate.api.pki.NodeTls;
+import org.quorate.clusterfs.client.ClusterEvent;
+import org.quorate.ha.files.Tree;
+import org.quorate.model.NodeName;
+
+/**
+ * Two HTTPS servers with the daemon's own methods and permission rules. Handlers do nothing, so a
+ * call succeeds exactly if the table lets it through, and no rule can hide in a handler.
+ */
+final class MatrixCluster implements AutoCloseable {
+  private static final Tasks NO_TASKS =
+      (type, id, user, body) -> {
+        throw new AssertionError("a permission rule started a task");
+      };
+
+  private static final Map<String, String> FILES =
+      Map.of(
+          "nodes/node1/qemu-server/100.conf",
+          "scsi0: store:100/vm-100-disk-0.raw,size=1G\nscsi5: /dev/zero\n",
+          "nodes/node1/qemu-server/200.conf",
+          "scsi0: other:200/vm-200-disk-0.raw,size=1G\n",
+          "jobs.cfg",
+          "realm-sync: any\n\trealm pve\n\tschedule daily\n",
+          "user.cfg",
+          MatrixAccounts.userCfg());
+
+  final List<Method> methods;
+  final Sessions sessions;
+  final SSLContext anonymousTls;
+
+  /** Of node1, which answers, and of node2, which forwards to it. */
+  final List<Dispatcher> dispatchers = new ArrayList<>();
+
+  final List<RestServer> servers = new ArrayList<>();
+  private final ApiDaemon daemon;
+
+  MatrixCluster(Path directory) throws Exception {
+    Path etcPve = directory.resolve("pve");
+    Files.createDirectories(etcPve.resolve("nodes/node1/qemu-server"));
+    for (Map.Entry<String, String> file : FILES.entrySet()) {
+      Files.writeString(etcPve.resolve(file.getKey()), file.getValue());
+    }
+    daemon = new ApiDaemon(settings(directory, etcPve));
+    methods = daemon.methods();
+    UserFiles users =
+        new UserFiles(
+            new Tree(etcPve, Tree.LIMIT), (file, edit) -> edit.call(), InstantSource.system());
+    users.see(new ClusterEvent.Connected());
+    List<Method> idle = methods.stream().map(MatrixCluster::idle).toList();
+    MethodTable table = new MethodTable(List.of(() -> idle), users);
+    ClusterKeys keys = new ClusterKeys(etcPve);
+    List<NodeName> nodes = List.of(new NodeName("node1"), new NodeName("node2"));
+    for (NodeName node : nodes) {
+      SharedKeys.into(etcPve, node);
+      keys.ensure(node, List.of("127.0.0.1"), Instant.now());
+    }
+    TicketKeys ticketKeys = keys.ticketKeys();
+    sessions =
+        new Sessions(
+            () -> ticketKeys, users, new ApiTokens(users, () -> false), InstantSource.system());
+    for (NodeName node : nodes) {
+      serve(node, NodeTls.load(keys, node), table);
+    }
+    anonymousTls = SSLContext.getInstance("TLS");
+    anonymousTls.init(null, new javax.net.ssl.TrustManager[] {new TrustAll()}, null);
+  }
+
+  private void serve(NodeName node, NodeTls tls, MethodTable table) throws IOException {
+    HttpsNodes others =
+        new HttpsNodes(
+            tls,
+            peer -> Optional.of(new HttpsNodes.Address("127.0.0.1", servers.getFirst().port())));
+    Dispatcher dispatcher = new Dispatcher(node, table, NO_TASKS, others, OnBehalf.NOBODY);
+    dispatchers.add(dispatcher);
+    servers.add(
+        RestServer.start(
+            new RestServer.Listen(InetAddress.getLoopbackAddress(), 0, Duration.ZERO),
+            tls,
+            dispatcher,
+            sessions,
+            new NodeConsoles(node, new Consoles(System::nanoTime), others::console)));
+  }
+
+  private static ApiSettings settings(Path directory, Path etcPve) {
+    return new ApiSettings(
+        new NodeName("node1"),
+        "127.0.0.1",
+        0,
+        etcPve,
+        directory.resolve("clusterfs.sock"),
+        directory.resolve("api.sock"),
+        directory.resolve("run"),
+        directory.resolve("tasks"),
+        directory.resolve("state"),
+        directory.resolve("pam.d"),
+        "quorate");
+  }
+
+  /** The method without its work; a call gives only the parameters that its rule looks at. */
+  private static Method idle(Method method) {
+    Parameters.Builder optional = Parameters.builder();
+    for (Parameters.Declared one : method.parameters().declared()) {
+      if (!method.path().contains("{" + one.name() + "}")) {
+        optional.optional(one.name(), one.type(), one.description());
+      }
+    }
+    for (Parameters.Family one : method.parameters().families()) {
+      optional.pattern(one.names().pattern(), one.type(), one.description());
+    }
+    return new Method(
+        method.verb(),
+        method.path(),
+        method.description(),
+        optional.build(),
+        method.permission(),
+        method.target(),
+        call -> List.of());
+  }
+
+  @Override
+  public void close() throws IOException {
+    servers.forEach(RestServer::close);
+    daemon.close();
+  }
+}
