@@ -218,6 +218,17 @@ class ArchitectureTest {
         .check(QUORATE);
   }
 
+  /** A handler that checked privileges by itself would make the method table untrue. */
+  @Test
+  void onlyPermissionRulesRequirePrivileges() {
+    noClasses()
+        .that()
+        .haveSimpleNameNotEndingWith("Rights")
+        .should()
+        .callMethod("org.quorate.api.Call", "require", "java.lang.String", "[Ljava.lang.String;")
+        .check(QUORATE);
+  }
+
   private static String[] forbidden(String room, List<String> mayUse) {
     return MAY_USE.keySet().stream()
         .filter(other -> !other.equals(room) && !mayUse.contains(other))

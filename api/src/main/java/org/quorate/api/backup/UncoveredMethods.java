@@ -64,6 +64,13 @@ public final class UncoveredMethods implements MethodSet {
     return List.of(
         new Method(
             Verb.GET,
+            "/cluster/backup-info",
+            "What lies below this path.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            call -> List.of(Map.of("name", "not-backed-up", "subdir", "not-backed-up"))),
+        new Method(
+            Verb.GET,
             "/cluster/backup-info/not-backed-up",
             "The guests that no enabled backup job saves.",
             Parameters.none(),

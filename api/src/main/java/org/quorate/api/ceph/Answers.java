@@ -36,12 +36,16 @@ final class Answers {
   }
 
   static Method index(String path, String... names) {
+    return index(path, Permission.anyUser(), names);
+  }
+
+  static Method index(String path, Permission permission, String... names) {
     return new Method(
         Verb.GET,
         path,
         "What there is under it.",
         Parameters.none(),
-        Permission.anyUser(),
+        permission,
         call -> List.of(names).stream().map(name -> Map.of("name", name, "subdir", name)).toList());
   }
 

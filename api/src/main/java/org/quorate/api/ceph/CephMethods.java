@@ -66,6 +66,7 @@ public final class CephMethods implements MethodSet {
     methods.add(
         Answers.index(
             NODE,
+            Answers.MAY_LOOK,
             "cfg",
             "cmd-safety",
             "crush",

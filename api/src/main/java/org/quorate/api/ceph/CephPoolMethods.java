@@ -79,7 +79,7 @@ final class CephPoolMethods {
                 .build(),
             MAY_CHANGE,
             this::create));
-    methods.add(Answers.index(ONE, "status"));
+    methods.add(Answers.index(ONE, Answers.MAY_LOOK, "status"));
     methods.add(
         new Method(
             Verb.GET,

@@ -38,7 +38,7 @@ import org.quorate.model.NodeName;
  * call succeeds exactly if the table lets it through, and no rule can hide in a handler.
  */
 final class MatrixCluster implements AutoCloseable {
-  private static final Tasks NO_TASKS =
+  static final Tasks NO_TASKS =
       (type, id, user, body) -> {
         throw new AssertionError("a permission rule started a task");
       };
@@ -58,10 +58,11 @@ final class MatrixCluster implements AutoCloseable {
   final Sessions sessions;
   final SSLContext anonymousTls;
 
-  /** Of node1, which answers, and of node2, which forwards to it. */
-  final List<Dispatcher> dispatchers = new ArrayList<>();
+  final MethodTable table;
 
+  /** Of node1, which answers, and of node2, which forwards to it. */
   final List<RestServer> servers = new ArrayList<>();
+
   private final ApiDaemon daemon;
 
   MatrixCluster(Path directory) throws Exception {
@@ -77,7 +78,7 @@ final class MatrixCluster implements AutoCloseable {
             new Tree(etcPve, Tree.LIMIT), (file, edit) -> edit.call(), InstantSource.system());
     users.see(new ClusterEvent.Connected());
     List<Method> idle = methods.stream().map(MatrixCluster::idle).toList();
-    MethodTable table = new MethodTable(List.of(() -> idle), users);
+    table = new MethodTable(List.of(() -> idle), users);
     ClusterKeys keys = new ClusterKeys(etcPve);
     List<NodeName> nodes = List.of(new NodeName("node1"), new NodeName("node2"));
     for (NodeName node : nodes) {
@@ -89,19 +90,19 @@ final class MatrixCluster implements AutoCloseable {
         new Sessions(
             () -> ticketKeys, users, new ApiTokens(users, () -> false), InstantSource.system());
     for (NodeName node : nodes) {
-      serve(node, NodeTls.load(keys, node), table);
+      serve(node, NodeTls.load(keys, node));
     }
     anonymousTls = SSLContext.getInstance("TLS");
     anonymousTls.init(null, new javax.net.ssl.TrustManager[] {new TrustAll()}, null);
   }
 
-  private void serve(NodeName node, NodeTls tls, MethodTable table) throws IOException {
+  private void serve(NodeName node, NodeTls tls) throws IOException {
     HttpsNodes others =
         new HttpsNodes(
             tls,
             peer -> Optional.of(new HttpsNodes.Address("127.0.0.1", servers.getFirst().port())));
     Dispatcher dispatcher = new Dispatcher(node, table, NO_TASKS, others, OnBehalf.NOBODY);
-    dispatchers.add(dispatcher);
+
     servers.add(
         RestServer.start(
             new RestServer.Listen(InetAddress.getLoopbackAddress(), 0, Duration.ZERO),

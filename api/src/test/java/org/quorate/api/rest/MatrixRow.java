@@ -20,14 +20,26 @@ record MatrixRow(
     Verb verb, String path, Map<String, String> given, ExpectedRule rule, boolean tokens) {
   private static final Map<String, String> USUAL =
       Map.of(
-          "node", "node1",
-          "vmid", "100",
-          "storage", "store",
-          "poolid", "shop",
-          "userid", "anna@pve",
-          "groupid", "staff",
-          "realm", "pve",
-          "upid", "UPID:node1:00000001:00000001:00000001:qmstart:100:anna@pve:");
+          "node",
+          "node1",
+          "vmid",
+          "100",
+          "storage",
+          "store",
+          "poolid",
+          "shop",
+          "userid",
+          "anna@pve",
+          "groupid",
+          "staff",
+          "realm",
+          "pve",
+          "id",
+          "any",
+          "cputype",
+          "any",
+          "upid",
+          "UPID:node1:00000001:00000001:00000001:qmstart:100:anna@pve:");
 
   /** Reads the lines {@code VERB PATH [NAME=VALUE...] TAB RULE [TAB no-token]} of a resource. */
   static List<MatrixRow> read(String resource) throws IOException {

@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Method;
+import org.quorate.api.MethodTable;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.api.rest.MatrixAccounts.Account;
 import org.quorate.api.rest.MatrixAccounts.Scope;
@@ -119,6 +119,8 @@ class PermissionMatrixTest {
             .toList();
     Map<Account, String> tickets =
         accounts.stream().collect(Collectors.toMap(a -> a, a -> cluster.sessions.ticket(a.id())));
+    Map<Account, String> csrf =
+        accounts.stream().collect(Collectors.toMap(a -> a, a -> cluster.sessions.csrf(a.id())));
     String base = "https://127.0.0.1:" + cluster.servers.get(server).port() + "/api2/extjs";
     try (HttpClient client =
         HttpClient.newBuilder()
@@ -131,7 +133,7 @@ class PermissionMatrixTest {
                 HttpRequest.newBuilder(URI.create(base + row.requestPath() + "?" + row.query()))
                     .method(row.verb().name(), HttpRequest.BodyPublishers.noBody())
                     .header("Cookie", "PVEAuthCookie=" + tickets.get(account))
-                    .header("CSRFPreventionToken", cluster.sessions.csrf(account.id()))
+                    .header("CSRFPreventionToken", csrf.get(account))
                     .build();
             String body = client.send(request, HttpResponse.BodyHandlers.ofString()).body();
             return outcome(JsonMapper.shared().readTree(body).path("status").asInt(200), body);
@@ -206,8 +208,8 @@ class PermissionMatrixTest {
 
   private static String dispatched(MatrixRow row, Caller caller) {
     try {
-      Request request = new Request(row.verb(), row.requestPath(), row.parameters(), caller);
-      var unused = cluster.dispatchers.getFirst().answer(request);
+      MethodTable.Found found = cluster.table.find(row.verb(), row.requestPath());
+      var unused = cluster.table.answer(found, caller, row.parameters(), MatrixCluster.NO_TASKS);
       return ALLOWED;
     } catch (ApiException refused) {
       return outcome(refused.status(), refused.sentence() + refused.errors());

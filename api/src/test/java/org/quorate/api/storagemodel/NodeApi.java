@@ -10,10 +10,10 @@ import java.util.Optional;
 import org.quorate.api.FileLock;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
+import org.quorate.api.NotManaged;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.backup.BackupRun;
 import org.quorate.api.ha.HaInsightMethods;
-import org.quorate.api.ha.HaRequests;
 import org.quorate.api.ha.HaResources;
 import org.quorate.api.overview.ClusterView;
 import org.quorate.api.overview.GuestConfigs;
@@ -35,9 +35,7 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
 import org.quorate.guest.Quorum;
 import org.quorate.ha.files.Tree;
-import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
-import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.storage.node.Storages;
@@ -139,48 +137,5 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
         return List.of();
       }
     };
-  }
-
-  /** No HA manager runs: commands act at once, and the test carries out the forecast itself. */
-  private static final class NotManaged implements HaRequests {
-    @Override
-    public boolean managed(ServiceId sid) {
-      return false;
-    }
-
-    @Override
-    public List<String> forget(ServiceId sid) {
-      return List.of();
-    }
-
-    @Override
-    public boolean steered(ServiceId sid) {
-      return false;
-    }
-
-    @Override
-    public Optional<String> obstacle(ServiceId sid) {
-      return Optional.empty();
-    }
-
-    @Override
-    public void request(ServiceId sid, RequestedState state) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void stop(ServiceId sid, int timeoutSeconds) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Optional<String> delay() {
-      return Optional.empty();
-    }
-
-    @Override
-    public List<ServiceId> move(ServiceId sid, NodeName target) {
-      throw new UnsupportedOperationException();
-    }
   }
 }

@@ -1,0 +1,51 @@
+package org.quorate.api;
+
+import java.util.List;
+import java.util.Optional;
+import org.quorate.api.ha.HaRequests;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** No HA manager runs: commands act at once. */
+public final class NotManaged implements HaRequests {
+  @Override
+  public boolean managed(ServiceId sid) {
+    return false;
+  }
+
+  @Override
+  public List<String> forget(ServiceId sid) {
+    return List.of();
+  }
+
+  @Override
+  public boolean steered(ServiceId sid) {
+    return false;
+  }
+
+  @Override
+  public Optional<String> obstacle(ServiceId sid) {
+    return Optional.empty();
+  }
+
+  @Override
+  public void request(ServiceId sid, RequestedState state) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void stop(ServiceId sid, int timeoutSeconds) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Optional<String> delay() {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<ServiceId> move(ServiceId sid, NodeName target) {
+    throw new UnsupportedOperationException();
+  }
+}

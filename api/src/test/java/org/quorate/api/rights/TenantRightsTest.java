@@ -1,0 +1,240 @@
+package org.quorate.api.rights;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
+import org.quorate.api.FileLock;
+import org.quorate.api.MethodTable;
+import org.quorate.api.NotManaged;
+import org.quorate.api.TasksAtOnce;
+import org.quorate.api.Verb;
+import org.quorate.api.access.files.UserFiles;
+import org.quorate.api.backup.BackupMethods;
+import org.quorate.api.backup.BackupRun;
+import org.quorate.api.pools.PoolMethods;
+import org.quorate.api.qemu.GuestTraces;
+import org.quorate.api.qemu.QemuMethods;
+import org.quorate.api.storage.StorageFile;
+import org.quorate.api.storage.StorageMethods;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.Guests;
+import org.quorate.ha.files.Tree;
+import org.quorate.model.NodeName;
+import org.quorate.model.UserId;
+import org.quorate.storage.node.Storages;
+
+/** Two tenants, each with a pool and a VLAN, share a storage. Real handlers, files and images. */
+class TenantRightsTest {
+  private static final NodeName NODE = new NodeName("node1");
+  private static final String ROOT = "root@pam";
+  private static final String ANNA = "anna@pve";
+  private static final String BERT = "bert@pve";
+  private static final String USER = "user@pve";
+  private static final String CONTENT = "/storage/local/content";
+
+  @TempDir Path dir;
+  private Path pve;
+  private MethodTable table;
+  private Instant now = Instant.parse("2026-01-02T03:04:05Z");
+
+  @BeforeEach
+  void annaHasAGuest() throws IOException {
+    pve = Files.createDirectories(dir.resolve("pve"));
+    Files.writeString(
+        pve.resolve("storage.cfg"),
+        "dir: local\n\tpath " + dir.resolve("store") + "\n\tcontent images,iso,backup\n");
+    Files.writeString(
+        pve.resolve("user.cfg"),
+        """
+        user:anna@pve:1:0::::::
+        user:bert@pve:1:0::::::
+        user:user@pve:1:0::::::
+        pool:anna::::
+        pool:bert::150::
+        pool:empty::::
+        acl:1:/pool/anna:anna@pve:PVEVMAdmin:
+        acl:1:/pool/anna:user@pve:PVEVMUser:
+        acl:1:/pool/bert:bert@pve:PVEVMAdmin:
+        acl:1:/pool/empty:bert@pve:PVEVMAdmin:
+        acl:1:/vms/151:user@pve:PVEVMUser:
+        acl:1:/storage/local:anna@pve,bert@pve,user@pve:PVEDatastoreUser:
+        acl:1:/sdn/zones/localnetwork/vmbr0/10:anna@pve,user@pve:PVESDNUser:
+        acl:1:/sdn/zones/localnetwork/vmbr0/20:bert@pve:PVESDNUser:
+        """);
+    Tree tree = new Tree(pve, Tree.LIMIT);
+    FileLock lock = (file, edit) -> edit.call();
+    UserFiles users = new UserFiles(tree, lock, InstantSource.system());
+    Storages storages = new Storages(pve.resolve("storage.cfg"), NODE);
+    Guests guests = new Guests(GuestSettings.of(NODE, pve, dir.resolve("run")), storages);
+    BackupRun backups =
+        new BackupRun(
+            guests, storages, NODE, vmid -> false, pool -> List.of(), () -> "", () -> now);
+    table =
+        new MethodTable(
+            List.of(
+                new QemuMethods(
+                    guests, new NotManaged(), sid -> true, () -> "", new GuestTraces(tree, lock)),
+                new StorageMethods(
+                    storages, NODE, new StorageFile(tree, lock), v -> Optional.empty()),
+                new BackupMethods(backups, storages, NODE),
+                new PoolMethods(users, call -> List.of())),
+            users);
+    call(ANNA, "POST /qemu vmid=110 pool=anna scsi0=local:0.01 net0=virtio,bridge=vmbr0,tag=10");
+  }
+
+  /** Calls {@code VERB PATH NAME=VALUE...} below the node; a task must succeed. */
+  private @Nullable Object call(String user, String request) {
+    List<String> words = List.of(request.split(" "));
+    Map<String, String> given = new LinkedHashMap<>();
+    words.stream().skip(2).map(word -> word.split("=", 2)).forEach(kv -> given.put(kv[0], kv[1]));
+    String path = (words.get(1).startsWith("/pools") ? "" : "/nodes/node1") + words.get(1);
+    List<String> log = new ArrayList<>();
+    Object answer =
+        table.answer(
+            table.find(Verb.valueOf(words.getFirst()), path),
+            new Caller(UserId.parse(user), "192.0.2.9", null, null, false),
+            given,
+            new TasksAtOnce(NODE, log));
+    assertThat(log).noneMatch(line -> line.startsWith("TASK ERROR"));
+    return answer;
+  }
+
+  private void denied(String user, String request, String reason) {
+    assertThatThrownBy(() -> call(user, request))
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.status()).isEqualTo(403))
+        .hasMessageContaining(reason);
+  }
+
+  private List<String> volumes(String user, String request) {
+    return ((List<?>) call(user, request))
+        .stream().map(row -> String.valueOf(((Map<?, ?>) row).get("volid"))).toList();
+  }
+
+  private String backUp(String user) {
+    now = now.plusSeconds(60);
+    call(user, "POST /vzdump vmid=110 storage=local");
+    return volumes(ROOT, "GET " + CONTENT + " content=backup").stream().sorted().toList().getLast();
+  }
+
+  @Test
+  void aPoolsAdministratorClonesAndRestoresIntoThePool() {
+    call(ANNA, "POST /qemu/110/clone newid=111 pool=anna");
+    call(ANNA, "POST /qemu vmid=112 pool=anna archive=" + backUp(ANNA));
+    assertThat((List<?>) call(ANNA, "GET /qemu")).hasSize(3);
+    assertThat((List<?>) call(BERT, "GET /qemu")).isEmpty();
+    denied(ANNA, "POST /qemu/110/clone newid=113", "/vms/113, VM.Allocate");
+    denied(ANNA, "POST /qemu/110/clone newid=113 pool=bert", "VM.Allocate");
+  }
+
+  @Test
+  void aPoolGivesNoVmidThatIsUsedOrReserved() {
+    call(BERT, "POST /qemu vmid=120 pool=bert");
+    String backup = backUp(ANNA);
+    denied(ANNA, "POST /qemu vmid=120 pool=anna force=1 archive=" + backup, "already exists");
+    denied(ANNA, "POST /qemu vmid=0120 pool=anna", "already exists");
+    denied(ANNA, "POST /qemu vmid=150 pool=anna", "reserved");
+    denied(ANNA, "POST /qemu/110/clone newid=151 pool=anna", "reserved");
+  }
+
+  @Test
+  void backupPrivilegeRestoresOverTheGuestAndCreatesNone() {
+    String backup = backUp(USER);
+    call(USER, "POST /qemu vmid=110 force=1 archive=" + backup);
+    assertThat(volumes(USER, "GET " + CONTENT)).contains(backup);
+    denied(USER, "POST /qemu vmid=151 archive=" + backup, "/vms/151, VM.Allocate");
+    denied(USER, "POST /qemu vmid=151", "/vms/151, VM.Allocate");
+  }
+
+  @Test
+  void anotherTenantsVolumesAreNeitherListedNorUsable() {
+    String backup = backUp(ANNA);
+    assertThat(volumes(ANNA, "GET " + CONTENT))
+        .containsExactlyInAnyOrder("local:110/vm-110-disk-0.raw", backup);
+    assertThat(volumes(BERT, "GET " + CONTENT)).isEmpty();
+    assertThat(volumes(BERT, "GET /storage/local/prunebackups prune-backups=keep-last=1"))
+        .isEmpty();
+    denied(BERT, "PUT " + CONTENT + "/" + backup + " protected=0", "/vms/110, VM.Backup");
+    denied(BERT, "POST /qemu vmid=120 pool=bert archive=" + backup, "/vms/110, VM.Backup");
+  }
+
+  @Test
+  void aReusedVmidDoesNotOpenTheEarlierGuestsBackups() throws IOException {
+    String old = backUp(ANNA);
+    Path file = dir.resolve("store/dump/" + old.substring(old.indexOf('/') + 1));
+    Files.setLastModifiedTime(file, FileTime.from(now));
+    call(ANNA, "DELETE /qemu/110");
+    call(BERT, "POST /qemu vmid=110 pool=bert");
+    String own = backUp(BERT);
+
+    assertThat(volumes(BERT, "GET " + CONTENT)).containsExactly(own);
+    denied(BERT, "GET /vzdump/extractconfig volume=" + old, "earlier guest");
+    denied(BERT, "DELETE " + CONTENT + "/" + old, "earlier guest");
+    denied(BERT, "POST /qemu vmid=110 force=1 archive=" + old, "earlier guest");
+    call(BERT, "POST /qemu vmid=110 force=1 archive=" + own);
+    call(BERT, "DELETE /storage/local/prunebackups vmid=110 prune-backups=keep-last=1");
+    assertThat(volumes(BERT, "GET " + CONTENT)).containsExactly(own);
+    assertThat(file).exists();
+  }
+
+  @Test
+  void aNetworkThatWasTakenAwayDoesNotReturnByACopy() {
+    call(ROOT, "PUT /qemu/110/config scsi1=local:0.01,format=qcow2 delete=scsi0 force=1");
+    call(ROOT, "PUT /qemu/110/config net1=virtio,bridge=vmbr0,tag=99");
+    call(ANNA, "POST /qemu/110/snapshot snapname=then");
+    call(ANNA, "POST /qemu/110/snapshot/then/rollback");
+    String backup = backUp(ANNA);
+    denied(ANNA, "POST /qemu/110/clone newid=111 pool=anna", "vmbr0/99, SDN.Use");
+    call(ROOT, "PUT /qemu/110/config delete=net1");
+
+    denied(ANNA, "POST /qemu/110/snapshot/then/rollback", "vmbr0/99, SDN.Use");
+    denied(ANNA, "POST /qemu/110/clone newid=111 pool=anna snapname=then", "vmbr0/99, SDN.Use");
+    denied(ANNA, "POST /qemu vmid=110 force=1 archive=" + backup, "vmbr0/99, SDN.Use");
+  }
+
+  @Test
+  void aHostResourceThatWasTakenAwayDoesNotReturnByACopy() {
+    call(ROOT, "PUT /qemu/110/config scsi1=local:0.01,format=qcow2 delete=scsi0 force=1");
+    call(ROOT, "PUT /qemu/110/config serial1=/dev/ttyS0");
+    call(ANNA, "POST /qemu/110/snapshot snapname=then");
+    String backup = backUp(ANNA);
+    denied(ANNA, "POST /qemu/110/clone newid=111 pool=anna", "only root@pam");
+    call(ROOT, "PUT /qemu/110/config delete=serial1");
+
+    denied(ANNA, "POST /qemu/110/snapshot/then/rollback", "only root@pam");
+    denied(ANNA, "POST /qemu vmid=111 pool=anna archive=" + backup, "only root@pam");
+  }
+
+  @Test
+  void aBackupDoesNotBringAnotherGuestsVolumeAsItsCd() throws IOException {
+    Files.writeString(
+        pve.resolve("nodes/node1/qemu-server/110.conf"),
+        "ide2: local:120/vm-120-disk-0.raw,media=cdrom\n",
+        StandardOpenOption.APPEND);
+    denied(ANNA, "POST /qemu vmid=111 pool=anna archive=" + backUp(ROOT), "not an ISO image");
+  }
+
+  @Test
+  void aDeletedPoolLeavesNoPermissions() {
+    call(ROOT, "DELETE /pools/empty");
+    call(ROOT, "POST /pools poolid=empty");
+    denied(BERT, "POST /qemu vmid=120 pool=empty", "VM.Allocate");
+  }
+}
