@@ -100,7 +100,8 @@ class ManyUsersTest {
               users);
       var file = users.file();
       ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-      long before = threads.getCurrentThreadAllocatedBytes();
+      // Of all threads, because files are read on threads of their own.
+      long before = threads.getTotalThreadAllocatedBytes();
       var unused =
           switch (operation) {
             case "users" -> table.answer(Verb.GET, "/access/users", Map.of("full", "1"), NO_TASKS);
@@ -121,7 +122,7 @@ class ManyUsersTest {
                         Map.of("scope", "both", "remove-vanished", "acl;entry")));
             default -> table.answer(Verb.GET, "/access/" + operation, Map.of(), NO_TASKS);
           };
-      return threads.getCurrentThreadAllocatedBytes() - before;
+      return threads.getTotalThreadAllocatedBytes() - before;
     }
   }
 }
