@@ -13,7 +13,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.GuestView;
-import org.quorate.api.storage.StorageRights;
+import org.quorate.api.rights.StorageRights;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;

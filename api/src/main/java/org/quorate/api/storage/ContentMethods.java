@@ -15,6 +15,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.rights.StorageRights;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;

@@ -20,6 +20,7 @@ import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.qemu.TaskProgress;
+import org.quorate.api.rights.StorageRights;
 import org.quorate.guest.Guests;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.model.VmId;

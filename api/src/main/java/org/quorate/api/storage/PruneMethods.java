@@ -14,6 +14,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.model.StorageId;
 import org.quorate.storage.BackupName;

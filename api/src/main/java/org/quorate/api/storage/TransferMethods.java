@@ -18,6 +18,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.rights.StorageRights;
 import org.quorate.api.storage.download.Download;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Content;

@@ -1,11 +1,10 @@
-package org.quorate.api.storage;
+package org.quorate.api.rights;
 
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.Function;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
-import org.quorate.api.rights.VolumeRights;
 import org.quorate.api.rights.VolumeRights.Use;
 import org.quorate.api.rights.VolumeRights.Written;
 import org.quorate.storage.StoredFile;
@@ -17,18 +16,18 @@ public record StorageRights(Storages storages) {
   private static final String STORAGE = "/storage/{storage}";
 
   /** For lists whose rows have a {@code volid}, and a {@code ctime} if they are backups. */
-  static final Permission VISIBLE_VOLUMES =
+  public static final Permission VISIBLE_VOLUMES =
       Permission.filtered(
           "the [volumes](access.md#volumes) that the caller may see", StorageRights::isVisible);
 
-  static final Permission PRUNE =
+  public static final Permission PRUNE =
       Permission.on(STORAGE, VolumeRights.ALLOCATE)
           .or(
               Permission.on(STORAGE, VolumeRights.SPACE)
                   .and(Permission.on("/vms/{vmid}", "VM.Backup")));
 
   /** For methods that make the node connect to an address that the caller chooses. */
-  static final Permission FETCH =
+  public static final Permission FETCH =
       Permission.on("/nodes/{node}", "Sys.AccessNetwork")
           .or(Permission.on("/", "Sys.Audit", "Sys.Modify"));
 
@@ -39,11 +38,11 @@ public record StorageRights(Storages storages) {
         new Use.View(() -> row.get("ctime") instanceof Number time ? time.longValue() : 0));
   }
 
-  Permission view(Function<Call, VolumeId> volume) {
+  public Permission view(Function<Call, VolumeId> volume) {
     return rule("the right to see the [volume](access.md#volumes)", volume, Use.View::new);
   }
 
-  Permission removal(Function<Call, VolumeId> volume) {
+  public Permission removal(Function<Call, VolumeId> volume) {
     return rule(
         "Datastore.Allocate on the storage, or for a backup Datastore.AllocateSpace there and"
             + " VM.Backup on its guest",
@@ -51,7 +50,7 @@ public record StorageRights(Storages storages) {
         Use.Removal::new);
   }
 
-  Permission importSource(Function<Call, VolumeId> volume) {
+  public Permission importSource(Function<Call, VolumeId> volume) {
     return rule(
         "the right to import from the [volume](access.md#volumes)",
         volume,
