@@ -4,16 +4,23 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.security.PrivateKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.crypto.SecretKey;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -89,6 +96,11 @@ class ArchitectureTest {
           "org.quorate.lab.history",
           "org.quorate.model",
           "org.quorate.model.config");
+
+  /** Packages for development, which no daemon or command of a node runs. */
+  private static final Pattern TOOLS =
+      Pattern.compile(
+          "org\\.quorate\\.(bench|lab|simulator|testing|clusterfs\\.recordings)(\\..*)?");
 
   /** Modules with packages that still need each other; the fewer the better. */
   private static final Set<String> HAS_CIRCLES = Set.of("cli", "ha", "lab");
@@ -227,6 +239,60 @@ class ArchitectureTest {
         .should()
         .callMethod("org.quorate.api.Call", "require", "java.lang.String", "[Ljava.lang.String;")
         .check(QUORATE);
+  }
+
+  /** Use {@link org.quorate.model.io.ReadLimit}, so that no input can exhaust a daemon's heap. */
+  @Test
+  void nothingIsReadIntoMemoryWithoutASizeLimit() {
+    Set<String> unlimited = Set.of("readAllBytes", "readAllLines", "readString", "readAllAsString");
+    assertThat(
+            installed()
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> call.getTargetOwner().getPackageName().startsWith("java."))
+                .filter(call -> unlimited.contains(call.getName()))
+                .map(JavaAccess::getDescription))
+        .isEmpty();
+  }
+
+  /** The generated {@code toString} of a record prints every component. */
+  @Test
+  void recordsDoNotPrintSecrets() {
+    record Leaky(String user, Optional<String> password, PrivateKey key) {}
+    assertThat(printedSecrets(Stream.of(new ClassFileImporter().importClass(Leaky.class))))
+        .hasSize(2);
+    assertThat(printedSecrets(installed()))
+        .as("use org.quorate.model.Secret, or declare toString")
+        .isEmpty();
+  }
+
+  private static List<String> printedSecrets(Stream<JavaClass> types) {
+    return types
+        .filter(JavaClass::isRecord)
+        .filter(type -> type.getMethod("toString").getModifiers().contains(JavaModifier.FINAL))
+        .flatMap(type -> type.getFields().stream())
+        .filter(ArchitectureTest::printsASecret)
+        .map(JavaField::getFullName)
+        .toList();
+  }
+
+  private static boolean printsASecret(JavaField field) {
+    Set<JavaClass> types = field.getType().getAllInvolvedRawTypes();
+    boolean key =
+        types.stream()
+            .anyMatch(
+                type ->
+                    type.isAssignableTo(PrivateKey.class) || type.isAssignableTo(SecretKey.class));
+    boolean text = types.stream().anyMatch(type -> type.isEquivalentTo(String.class));
+    return !field.getModifiers().contains(JavaModifier.STATIC)
+        && (key
+            || (text
+                && field
+                    .getName()
+                    .matches("(?i).*(password|secret|token|ticket|csrf|hash|keyring)(e?s)?")));
+  }
+
+  private static Stream<JavaClass> installed() {
+    return QUORATE.stream().filter(type -> !TOOLS.matcher(type.getPackageName()).matches());
   }
 
   private static String[] forbidden(String room, List<String> mayUse) {
