@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.VmId;
-import org.quorate.storage.image.Image;
 
 /** A storage as this node sees it, whatever its volumes are made of. */
 public interface Storage {
@@ -22,22 +21,6 @@ public interface Storage {
    */
   default String address(VolumeId volume) {
     return path(volume).toString();
-  }
-
-  /**
-   * How QEMU is to open the volume. Activate it first: the backing files are read from its header.
-   *
-   * @throws org.quorate.model.InvalidInput if it cannot be a drive, or refers to a file that it
-   *     must not read
-   */
-  default Image image(VolumeId volume) throws IOException {
-    volume.requireDrive();
-    return withBackingFiles(volume);
-  }
-
-  /** For {@link #image} alone. A storage that has qcow2 volumes must check their headers here. */
-  default Image withBackingFiles(VolumeId volume) throws IOException {
-    return new Image(address(volume), DiskFormat.RAW);
   }
 
   /**

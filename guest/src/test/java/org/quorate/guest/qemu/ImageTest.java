@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
-import org.quorate.storage.iscsi.IscsiUrl;
+import org.quorate.storage.image.IscsiUrl;
 
 /** What QEMU opens for a volume, and how it tells of it. */
 class ImageTest {

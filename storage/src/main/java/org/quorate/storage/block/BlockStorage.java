@@ -16,7 +16,6 @@ import org.quorate.model.VmId;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeChanges;
@@ -25,9 +24,10 @@ import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.image.BackingChain;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.image.ImageStorage;
 
 /** A storage of raw block devices, {@code local-lvm:vm-100-disk-0}. */
-public final class BlockStorage implements Storage {
+public final class BlockStorage implements ImageStorage {
   private static final Pattern NAME = Pattern.compile("(vm|base)-[1-9][0-9]{2,8}-[^/]+");
 
   /** A linked clone is named behind its origin. */

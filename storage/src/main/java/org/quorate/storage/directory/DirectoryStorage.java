@@ -20,19 +20,19 @@ import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.image.ImageStorage;
 import org.quorate.storage.image.QcowFile;
 
 /**
  * The volumes of one {@code dir} storage. Nodes that share the directory may allocate at the same
  * time: a disk's name is taken by creating its file, which only one can.
  */
-public final class DirectoryStorage implements Storage {
+public final class DirectoryStorage implements ImageStorage {
   /** Names tried when other nodes keep taking them first. */
   private static final int ALLOCATE_ATTEMPTS = 100;
 

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.storage.Storage;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
+import org.quorate.storage.image.ImageStorage;
 import org.quorate.storage.process.Program;
 import org.quorate.storage.process.Whole;
 
@@ -16,10 +16,10 @@ public final class QcowSnapshots implements VolumeSnapshots {
   private static final Pattern BITMAP =
       Pattern.compile("\"name\": \"((?:replica|rest)-[0-9a-f-]+)\",\\s*\"granularity\"");
 
-  private final Storage storage;
+  private final ImageStorage storage;
   private final VolumeId disk;
 
-  public QcowSnapshots(Storage storage, VolumeId disk) {
+  public QcowSnapshots(ImageStorage storage, VolumeId disk) {
     this.storage = storage;
     this.disk = disk;
   }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.storage.DiskFormat;
-import org.quorate.storage.iscsi.IscsiUrl;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -12,18 +12,18 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.Programs;
+import org.quorate.storage.image.ImageStorage;
 
 /**
  * Disks that an iSCSI server offers: {@code san:lun1}, or {@code san:0.0.1.scsi-36001405…} as the
  * host's initiator numbers them. They are made, enlarged and removed on the server.
  */
-public final class IscsiStorage implements Storage {
+public final class IscsiStorage implements ImageStorage {
   private static final Pattern NUMBERED = Pattern.compile("lun([0-9]{1,5})");
 
   /** Channel, id and LUN, then what udev calls the disk. */

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.block.Programs;
+import org.quorate.storage.image.IscsiUrl;
 
 /** QEMU's own initiator, libiscsi: it needs nothing of the host's kernel. */
 final class QemuInitiator implements Initiator {

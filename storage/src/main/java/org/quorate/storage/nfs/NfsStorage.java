@@ -18,7 +18,6 @@ import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.QcowHeader;
-import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -26,12 +25,13 @@ import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.Programs;
 import org.quorate.storage.directory.QcowSnapshots;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.image.ImageStorage;
 
 /**
  * The disks of an {@code nfs} storage that is not mounted: QEMU opens them itself. They are the
  * same files that other nodes have mounted, and a name is taken as there, by creating its file.
  */
-public final class NfsStorage implements Storage {
+public final class NfsStorage implements ImageStorage {
   /** Names tried when other nodes keep taking them first. */
   private static final int ALLOCATE_ATTEMPTS = 100;
 

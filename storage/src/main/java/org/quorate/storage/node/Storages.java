@@ -33,6 +33,7 @@ import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.DirectoryStorage;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.image.ImageStorage;
 import org.quorate.storage.iscsi.IscsiStorage;
 import org.quorate.storage.mount.Mounts;
 import org.quorate.storage.nfs.NfsStorage;
@@ -144,7 +145,7 @@ public final class Storages {
     return storage(volume.storage()).address(volume);
   }
 
-  /** As {@link Storage#image}. */
+  /** As {@link ImageStorage#image}. */
   public Image image(VolumeId volume) throws IOException {
     return storage(volume.storage()).image(volume);
   }
@@ -152,7 +153,7 @@ public final class Storages {
   /** Activates a volume, and tells how QEMU is to open it. */
   public Image open(VolumeId volume) throws IOException {
     volume.requireDrive();
-    Storage storage = storage(volume.storage());
+    ImageStorage storage = storage(volume.storage());
     storage.activate(volume);
     return storage.image(volume);
   }
@@ -482,11 +483,11 @@ public final class Storages {
     return definition.refusal(node).isPresent() ? Storage.Space.NONE : storage(definition).space();
   }
 
-  Storage storage(StorageId id) throws IOException {
+  ImageStorage storage(StorageId id) throws IOException {
     return storage(definition(id));
   }
 
-  Storage storage(StorageDefinition definition) throws IOException {
+  ImageStorage storage(StorageDefinition definition) throws IOException {
     if (NfsStorage.isNeeded(definition)) {
       return new NfsStorage(definition);
     }

@@ -20,6 +20,7 @@ import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.block.Programs;
+import org.quorate.storage.image.IscsiUrl;
 
 /** Disks of an iSCSI server; what programs write was recorded with Debian's tgt and libiscsi. */
 class IscsiStorageTest {

@@ -1,4 +1,4 @@
-package org.quorate.storage.iscsi;
+package org.quorate.storage.image;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,8 @@ public final class IscsiUrl {
     return initiatorName(NAME_FILE);
   }
 
-  static Optional<String> initiatorName(Path file) {
+  /** The initiator name in a file of open-iscsi. */
+  public static Optional<String> initiatorName(Path file) {
     try {
       Matcher name = NAME.matcher(ReadLimit.DEFAULT.readString(file));
       return name.find() ? Optional.of(name.group(1)) : Optional.empty();
