@@ -44,6 +44,8 @@ test('a new guest can take snapshots and boots what was chosen', () => {
   const made = creation(wish);
   assert.deepEqual([made.memory, made.scsi0, made.boot, made.ide2, made.start, made.serial0], ['512', 's:8,format=qcow2,discard=on', 'order=scsi0;ide2', 's:iso/a.iso,media=cdrom', '1', 'socket']);
   assert.deepEqual([creation({ ...wish, image: '', vlan: '5' }).boot, creation({ ...wish, vlan: '5' }).net0], ['order=scsi0;net0', 'virtio,bridge=vmbr0,tag=5']);
+  const offline = creation({ ...wish, image: '', bridge: '' });
+  assert.deepEqual([offline.net0, offline.boot], [undefined, 'order=scsi0'], 'no bridge means no card');
 });
 
 test('a change is taken back as long as nothing came after it', () => {
@@ -54,6 +56,7 @@ test('a change is taken back as long as nothing came after it', () => {
   assert.equal(inverse(changed('+cores: 3\n'), { cores: 3 }), undefined, 'it may wait while another is in force');
   assert.deepEqual(changed('+[before]\n+memory: 4096\n'), []);
   assert.equal(inverse(changed('-scsi0: a:1,size=1G\n+scsi0: a:1,size=2G\n'), { scsi0: 'a:1,size=2G' }), undefined, 'a disk does not shrink');
+  assert.equal(inverse(changed('-cipassword: **********\n'), {}), undefined, 'the mask is not the old password');
 });
 
 test('snapshots stand below the one they came from', () => {

@@ -1,4 +1,5 @@
 // Who is signed in. All but the ticket is kept in memory only.
+import { UNRESTRICTED, type Permissions } from './permissions';
 import { ApiError, request, requestWhole, type Verb } from './request';
 import { COOKIE, ticketIn } from './ticket';
 
@@ -115,6 +116,18 @@ export async function resume() {
 
 /** Calls the API for the user who is signed in. @param path below /api2/json */
 export const call = <T>(verb: Verb, path: string, parameters: Record<string, string> = {}): Promise<T> => asUser(request<T>(verb, path, parameters, session?.csrf ?? ''));
+
+let permissionsRequest: Promise<Permissions> | undefined;
+
+/** The user's present permissions. The parts of a dialog share one request, since the answer grows with the number of pooled guests. */
+export function ownPermissions(): Promise<Permissions> {
+  if (session?.user === 'root@pam') {
+    return Promise.resolve(UNRESTRICTED);
+  }
+  return (permissionsRequest ??= call<Permissions>('GET', '/access/permissions')
+    .catch(() => UNRESTRICTED)
+    .finally(() => (permissionsRequest = undefined)));
+}
 
 /** A GET with what the API tells beside its data. */
 export const callWhole = async <T>(path: string): Promise<Partial<T>> => (await asUser(requestWhole<T>('GET', path, {}, ''))) ?? {};

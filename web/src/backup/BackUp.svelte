@@ -4,7 +4,7 @@
   import { call } from '../api/session.svelte';
   import { label } from '../guests/actions';
   import type { Guest } from '../guests/guests';
-  import { usable, withRoom, type Storage } from '../guests/storages';
+  import { targetsOn, withRoom, type Storage } from '../guests/storages';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { grouped } from '../ui/grouped';
@@ -23,8 +23,7 @@
   const places = grouped(saved, guest => guest.node);
 
   /** Those that all the guests' nodes have. */
-  const looked = Promise.all([...places.keys()].map(node => call<Storage[]>('GET', `/nodes/${node}/storage`))).then(known => {
-    const [first = [], ...others] = known.map(each => usable(each, 'backup'));
+  const looked = Promise.all([...places.keys()].map(node => targetsOn(node, 'backup'))).then(([first = [], ...others]) => {
     storages = first.filter(each => others.every(other => other.some(one => one.storage === each.storage)));
     storage = (storages.find(each => each.shared) ?? storages[0])?.storage ?? '';
   });

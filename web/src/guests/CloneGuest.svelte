@@ -7,7 +7,8 @@
   import { ended, label } from './actions';
   import type { Guest } from './guests';
   import { nameFlaw } from './names';
-  import { usable, type Storage } from './storages';
+  import PoolField from './PoolField.svelte';
+  import { targetsOn, type Storage } from './storages';
 
   const { guest, close }: { guest: Guest; close: () => void } = $props();
 
@@ -16,19 +17,21 @@
   let newid = $state('');
   let storage = $state('');
   let storages = $state.raw<Storage[]>([]);
+  let poolField: PoolField;
 
   call<string | number>('GET', '/cluster/nextid').then(
     next => (newid = String(next)),
     () => {},
   );
   // svelte-ignore state_referenced_locally
-  call<Storage[]>('GET', `/nodes/${guest.node}/storage`).then(
-    known => (storages = usable(known, 'images')),
+  targetsOn(guest.node, 'images').then(
+    known => (storages = known),
     () => {},
   );
 
   async function copy() {
-    await ended(await call<string>('POST', `/nodes/${guest.node}/qemu/${guest.vmid}/clone`, { newid, name, ...(storage ? { storage } : {}) }));
+    const pool = await poolField.parameter();
+    await ended(await call<string>('POST', `/nodes/${guest.node}/qemu/${guest.vmid}/clone`, { newid, name, ...pool, ...(storage ? { storage } : {}) }));
     lookAgain();
     location.hash = `#/guest/${newid}`;
   }
@@ -41,5 +44,6 @@
     <Field name="name" label={t('Name')} bind:value={name} check={nameFlaw} />
     <Field name="newid" label={t('ID')} bind:value={newid} type="number" />
   </div>
+  <PoolField bind:this={poolField} vmid={newid} preferred={guest.pool} />
   <Field name="storage" label={t('Storage')} bind:value={storage} options={[{ value: '', label: t('where its disks are') }, ...storages.map(each => ({ value: each.storage, label: each.storage }))]} />
 </Dialog>

@@ -1,19 +1,23 @@
 <script lang="ts">
   // A new guest with defaults that work: a name is all it needs.
   import { lookAgain, type Answer } from '../api/live.svelte';
-  import { call, may } from '../api/session.svelte';
+  import { call, may, ownPermissions } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { size } from '../ui/units';
   import { t } from '../ui/words';
+  import { allocatable, DEFAULT_BRIDGE, networkChoice } from './allowed';
+  import { bridgesOn } from './bridges';
   import { creation } from './creation';
   import { guestsIn, onlineIn, type Guest, type NodeRow, type Resource } from './guests';
   import { freeId, idFlaw, nameFlaw } from './names';
+  import PoolField from './PoolField.svelte';
   import { imagesOn, usable, withRoom, type Storage } from './storages';
   import { ended, label } from './actions';
 
   const { resources, close }: { resources: Answer<Resource[]>; close: () => void } = $props();
 
+  /** NaN without Sys.Audit on the node. */
   const room = (row: NodeRow) => row.maxmem - row.mem;
 
   // What there was when the dialog was opened: nothing moves under the pointer.
@@ -34,17 +38,17 @@
   let memoryGib = $state('4');
   let diskGib = $state('32');
   let storage = $state('');
-  let bridge = $state('vmbr0');
+  let bridge = $state(DEFAULT_BRIDGE);
   let vlan = $state('');
   let ha = $state(true);
-  let start = $state(true);
+  let start = $state(may('VM.PowerMgmt'));
+  let poolField: PoolField;
 
-  let storages = $state.raw<Storage[]>([]);
+  let disks = $state.raw<Storage[]>([]);
   let images = $state.raw<string[]>([]);
-  let bridges = $state.raw<string[]>(['vmbr0']);
+  let bridges = $state.raw<string[]>([DEFAULT_BRIDGE]);
 
   const original = $derived(source === 'template' ? templates.find(each => String(each.vmid) === template) : undefined);
-  const disks = $derived(usable(storages, 'images'));
   const chosen = $derived(disks.find(each => each.storage === storage));
   const mayUseHa = $derived(nodes.length > 1 && may('Sys.Console') && chosen?.shared === 1);
 
@@ -64,18 +68,14 @@
   });
 
   async function look(where: string) {
-    storages = await call<Storage[]>('GET', `/nodes/${where}/storage`).catch(() => []);
-    const known = usable(storages, 'images');
-    if (!known.some(each => each.storage === storage)) {
-      storage = (known.find(each => each.shared) ?? known[0])?.storage ?? '';
+    const [permissions, storages, existing] = await Promise.all([ownPermissions(), call<Storage[]>('GET', `/nodes/${where}/storage`).catch(() => []), bridgesOn(where)]);
+    disks = allocatable(permissions, usable(storages, 'images'));
+    if (!disks.some(each => each.storage === storage)) {
+      storage = (disks.find(each => each.shared) ?? disks[0])?.storage ?? '';
     }
-    call<{ iface: string }[]>('GET', `/nodes/${where}/network`, { type: 'any_bridge' }).then(
-      found => {
-        bridges = found.map(each => each.iface);
-        bridge = bridges.includes(bridge) ? bridge : (bridges[0] ?? bridge);
-      },
-      () => {},
-    );
+    const choice = networkChoice(permissions, existing, { bridge, vlan });
+    bridges = choice.bridges;
+    ({ bridge, vlan } = choice.network);
     if (source === 'iso') {
       images = await imagesOn(where, storages);
       image = images.includes(image) ? image : (images[0] ?? '');
@@ -83,19 +83,18 @@
   }
 
   async function make() {
-    await looked;
+    const [pool] = await Promise.all([poolField.parameter(), looked]);
     if (!storage) {
       throw new Error(t('This node has no storage for disks that answers: add one, or choose another node.'));
     }
     const copy = original as Guest | undefined;
     const where = copy?.node ?? node;
     const task = copy
-      ? await call<string>('POST', `/nodes/${where}/qemu/${copy.vmid}/clone`, { newid: vmid, name, ...(storage ? { storage } : {}) })
-      : await call<string>(
-          'POST',
-          `/nodes/${where}/qemu`,
-          creation({ vmid, name, cores, memoryGib, storage: chosen, diskGib, bridge, vlan, image: source === 'iso' ? image : '', windows: system === 'win11', start }),
-        );
+      ? await call<string>('POST', `/nodes/${where}/qemu/${copy.vmid}/clone`, { newid: vmid, name, ...pool, ...(storage ? { storage } : {}) })
+      : await call<string>('POST', `/nodes/${where}/qemu`, {
+          ...creation({ vmid, name, cores, memoryGib, storage: chosen, diskGib, bridge, vlan, image: source === 'iso' ? image : '', windows: system === 'win11', start }),
+          ...pool,
+        });
     lookAgain(/tasks/);
     await ended(task);
     if (copy && start) {
@@ -118,6 +117,7 @@
         <Field name="name" label={t('Name')} bind:value={name} check={nameFlaw} />
         <Field name="vmid" also={['newid']} label={t('ID')} bind:value={vmid} hint={t('next free')} type="number" check={value => idFlaw(value, guests)} />
       </div>
+      <PoolField bind:this={poolField} {vmid} preferred={original?.pool} />
       <fieldset class="field">
         <legend>{t('System')}</legend>
         <div class="cards">
@@ -139,7 +139,7 @@
     </div>
     <div class="stack">
       {#if !original}
-        <Field name="node" label={t('Node')} bind:value={node} options={nodes.map(each => ({ value: each.node, label: t('{node}, {size} free', { node: each.node, size: size(room(each)) }) }))} />
+        <Field name="node" label={t('Node')} bind:value={node} options={nodes.map(each => ({ value: each.node, label: Number.isNaN(room(each)) ? each.node : t('{node}, {size} free', { node: each.node, size: size(room(each)) }) }))} />
         <div class="pair even">
           <Field name="cores" label={t('Cores')} bind:value={cores} type="number" />
           <Field name="memory" label={t('Memory, GiB')} bind:value={memoryGib} type="number" />
@@ -151,7 +151,7 @@
       </div>
       {#if !original}
         <div class="pair even">
-          <Field name="net0" label={t('Bridge')} bind:value={bridge} known={bridges} />
+          <Field name="net0" label={t('Bridge')} bind:value={bridge} known={bridges} placeholder={t('no network card')} hint={bridges.length ? undefined : t('You have the privilege SDN.Use on no bridge of this node.')} />
           <Field name="tag" label="VLAN" bind:value={vlan} type="number" placeholder={t('none')} />
         </div>
       {/if}

@@ -110,7 +110,7 @@
         <label class="card" class:dim={asked && !able.length}>
           <span class="check"><input type="radio" name="target" value={node} checked={place?.node === node} onchange={() => (wish = node)} disabled={!asked || !able.length} /><b>{t('to {node}', { node })}</b></span>
           <span class="dim">
-            {t('{size} of memory free', { size: size(free) })}{#if asked && able.length < going.length}; {moving.length === 1 ? wayTo(node, moving[0]).obstacles.join('; ') : n(going.length - able.length, '{n} cannot go there', '{n} cannot go there')}{/if}
+            {Number.isNaN(free) ? t('free memory unknown') : t('{size} of memory free', { size: size(free) })}{#if asked && able.length < going.length}; {moving.length === 1 ? wayTo(node, moving[0]).obstacles.join('; ') : n(going.length - able.length, '{n} cannot go there', '{n} cannot go there')}{/if}
           </span>
         </label>
       {:else}

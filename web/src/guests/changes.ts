@@ -19,6 +19,9 @@ export interface Changed {
 /** Data or identity hang on these: an old text does not bring them back. */
 const LASTING = /^(?:ide|sata|scsi|virtio|unused|efidisk|tpmstate)\d+$|^(?:lock|parent|template|vmgenid|smbios1|meta|runningmachine|vmstate)$/;
 
+/** What the API shows in place of a password. Sending it back restores nothing. */
+const MASK = '**********';
+
 /** The options that a change touched; none when it was a snapshot's, or began or ended what waits for the next start. */
 export function changed(diff: string): Changed[] {
   if (/^[-+]\[/m.test(diff)) {
@@ -36,6 +39,6 @@ export function changed(diff: string): Changed[] {
  * A new option is not taken away: in the part of what waits, it may stand before one that is in force.
  */
 export function inverse(changes: Changed[], now: Record<string, string | number>): Record<string, string> | undefined {
-  const possible = changes.length > 0 && changes.every(({ key, before, after }) => before !== undefined && !LASTING.test(key) && String(now[key] ?? '') === (after ?? ''));
+  const possible = changes.length > 0 && changes.every(({ key, before, after }) => before !== undefined && before !== MASK && !LASTING.test(key) && String(now[key] ?? '') === (after ?? ''));
   return possible ? Object.fromEntries(changes.map(({ key, before }) => [key, before ?? ''])) : undefined;
 }

@@ -8,6 +8,7 @@ export interface Wish {
   memoryGib: string;
   storage: Storage | undefined;
   diskGib: string;
+  /** Empty = no network card; one without a bridge would reach the host's own networks. */
   bridge: string;
   vlan: string;
   /** Empty = its network boots it. */
@@ -31,11 +32,11 @@ export function creation(wish: Wish): Record<string, string> {
     ostype: wish.windows ? 'win11' : 'l26',
     scsihw: 'virtio-scsi-single',
     scsi0: `${wish.storage?.storage ?? ''}:${wish.diskGib}${format},discard=on`,
-    net0: `virtio,bridge=${wish.bridge}${wish.vlan ? `,tag=${wish.vlan}` : ''}`,
+    ...(wish.bridge ? { net0: `virtio,bridge=${wish.bridge}${wish.vlan ? `,tag=${wish.vlan}` : ''}` } : {}),
     ...(wish.image ? { ide2: `${wish.image},media=cdrom` } : {}),
     // A way in when its screen or network fails.
     serial0: 'socket',
-    boot: wish.image ? 'order=scsi0;ide2' : 'order=scsi0;net0',
+    boot: wish.image ? 'order=scsi0;ide2' : wish.bridge ? 'order=scsi0;net0' : 'order=scsi0',
     ...(wish.start ? { start: '1' } : {}),
   };
 }

@@ -1,8 +1,9 @@
 // Storages as a node tells of them, and what lies there.
-import { call } from '../api/session.svelte';
+import { call, ownPermissions } from '../api/session.svelte';
 import type { Option } from '../ui/Field.svelte';
 import { size } from '../ui/units';
 import { t } from '../ui/words';
+import { allocatable } from './allowed';
 
 export interface Storage {
   storage: string;
@@ -27,6 +28,12 @@ export interface Volume {
 }
 
 export const usable = (storages: Storage[] | undefined, content: string) => (storages ?? []).filter(each => each.enabled && each.active && each.content.split(',').includes(content));
+
+/** The storages of a node on which the user may put this content. */
+export async function targetsOn(node: string, content: string): Promise<Storage[]> {
+  const [permissions, storages] = await Promise.all([ownPermissions(), call<Storage[]>('GET', `/nodes/${node}/storage`)]);
+  return allocatable(permissions, usable(storages, content));
+}
 
 /** To choose from, each with the room it has. */
 export const withRoom = (storages: Storage[]): Option[] => storages.map(each => ({ value: each.storage, label: t('{storage}, {size} free', { storage: each.storage, size: size(each.avail) }) }));

@@ -12,6 +12,7 @@
   import type { Volume } from '../guests/storages';
   import { nameOf } from '../tasks/tasks';
   import Awaited from '../ui/Awaited.svelte';
+  import type { Choice } from '../ui/choice';
   import Menu from '../ui/Menu.svelte';
   import Meter from '../ui/Meter.svelte';
   import { moment, size, sizeOf } from '../ui/units';
@@ -21,6 +22,7 @@
   import RemoveStorage from './RemoveStorage.svelte';
   import { placesIn } from './storages';
   import Upload from './Upload.svelte';
+  import { volumeActions } from './volumes';
 
   const { resources, id, query }: { resources: Answer<Resource[]>; id: string; query: URLSearchParams } = $props();
 
@@ -38,6 +40,14 @@
       await ended(await call<string | null>('DELETE', `${path}/content/${encodeURIComponent(volume.volid)}`));
       lookAgain(/content|resources/);
     });
+
+  function choicesFor(volume: Volume): Choice[] {
+    const offered = volumeActions(volume.content, may);
+    return [
+      ...(offered.restore ? [{ label: t('Restore…'), hint: t('as a new guest, or over the old one'), run: () => open(Restore, { volume, node, resources }) }] : []),
+      ...(offered.remove ? [{ label: t('Remove'), hint: t('it cannot be brought back; a disk in use is refused'), danger: true, run: () => remove(volume) }] : []),
+    ];
+  }
 </script>
 
 {#if !place || !row}
@@ -50,7 +60,7 @@
     <div class="actions">
       {#if place.content.includes('iso') && may('Datastore.AllocateTemplate')}
         <button class="button" onclick={() => open(Upload, { path })}>{t('Upload an ISO image…')}</button>
-        <button class="button" onclick={() => open(Fetch, { path })}>{t('Fetch one from the web…')}</button>
+        {#if may('Sys.AccessNetwork') || (may('Sys.Audit') && may('Sys.Modify'))}<button class="button" onclick={() => open(Fetch, { path })}>{t('Fetch one from the web…')}</button>{/if}
       {/if}
       {#if may('Datastore.Allocate')}<button class="button is-danger" onclick={() => open(RemoveStorage, { storage: id })}>{t('Remove…')}</button>{/if}
     </div>
@@ -71,13 +81,14 @@
       <tbody>
         {#each shown as volume (volume.volid)}
           {@const owner = volume.vmid ? nameOf(guests, String(volume.vmid)) : undefined}
+          {@const choices = choicesFor(volume)}
           <tr>
             <td class="written">{volume.volid.slice(id.length + 1)}{#if volume.notes}<br /><span class="dim">{volume.notes}</span>{/if}</td>
             <td class="dim">{contentName(volume.content)}</td>
             <td>{#if owner}<a href="#/guest/{volume.vmid}">{owner}</a>{:else}{volume.vmid ?? ''}{/if}</td>
             <td class="right">{size(volume.size)}</td>
             <td class="right dim">{volume.ctime ? moment(volume.ctime) : ''}</td>
-            <td class="right act">{#if may('Datastore.Allocate')}<Menu label={t('Actions')} about={volume.volid} quiet choices={[...(volume.content === 'backup' && may('VM.Allocate') ? [{ label: t('Restore…'), hint: t('as a new guest, or over the old one'), run: () => open(Restore, { volume, node, resources }) }] : []), { label: t('Remove'), hint: t('it cannot be brought back; a disk in use is refused'), danger: true, run: () => remove(volume) }]} />{/if}</td>
+            <td class="right act">{#if choices.length}<Menu label={t('Actions')} about={volume.volid} quiet {choices} />{/if}</td>
           </tr>
         {/each}
       </tbody>

@@ -19,7 +19,7 @@ const STAMP = 'Fri Dec 18 10:42:07 2026';
 const PRIVILEGES = [
   ...['Allocate', 'Clone', 'Console', 'Migrate', 'PowerMgmt', 'Replicate', 'Snapshot', 'Snapshot.Rollback', 'Backup'].map(name => `VM.${name}`),
   ...['CDROM', 'CPU', 'Disk', 'Memory', 'Network', 'Options'].map(name => `VM.Config.${name}`),
-  ...['Sys.Audit', 'Sys.Console', 'Sys.Modify', 'Sys.PowerMgmt', 'Sys.Syslog', 'Datastore.Allocate', 'Datastore.AllocateTemplate', 'User.Modify', 'Group.Allocate', 'Permissions.Modify'],
+  ...['Sys.Audit', 'Sys.Console', 'Sys.Modify', 'Sys.PowerMgmt', 'Sys.Syslog', 'Datastore.Allocate', 'Datastore.AllocateSpace', 'Datastore.AllocateTemplate', 'SDN.Use', 'User.Modify', 'Group.Allocate', 'Permissions.Modify'],
 ];
 
 /** Who has a second factor. */
@@ -197,6 +197,8 @@ const TABLE: Record<string, Answer> = {
   'GET /cluster/options': ({ options }) => options,
   'PUT /cluster/options': ({ options }, _, wanted) => void Object.assign(options, wanted),
   'PUT /pools': (cluster, _, { poolid, vms, delete: out }) => void (cluster.guest(vms).pool = out ? undefined : poolid),
+  'GET /access/permissions': () => ({ '/': Object.fromEntries(PRIVILEGES.map(name => [name, 1])) }),
+  'GET /pools': ({ guests }) => [...new Set(guests.flatMap(guest => guest.pool ?? []))].map(poolid => ({ poolid })),
   'POST /pools': () => undefined,
   'GET /cluster/log': () => [
     { uid: 3, time: now() - 900, pri: 6, node: 'node2', tag: 'quorate-api', user: 'ops@pve', msg: 'end task UPID:node2:qmigrate:104: OK' },

@@ -1,12 +1,11 @@
 <script lang="ts">
-  import { call } from '../../api/session.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
   import { label } from '../actions';
   import type { Guest } from '../guests';
   import { free, type Config } from '../hardware';
-  import { usable, withRoom, type Storage } from '../storages';
+  import { targetsOn, withRoom, type Storage } from '../storages';
   import { change } from './change';
 
   const { guest, config, close }: { guest: Guest; config: Config; close: () => void } = $props();
@@ -18,9 +17,9 @@
   const key = free(config, 'scsi');
 
   // svelte-ignore state_referenced_locally
-  const looked = call<Storage[]>('GET', `/nodes/${guest.node}/storage`).then(
+  const looked = targetsOn(guest.node, 'images').then(
     known => {
-      storages = usable(known, 'images');
+      storages = known;
       storage = storages[0]?.storage ?? '';
     },
     () => {},

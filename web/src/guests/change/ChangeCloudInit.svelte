@@ -1,6 +1,5 @@
 <script lang="ts">
   // What a system made from a cloud's image learns at its start: its user, keys and network.
-  import { call } from '../../api/session.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
@@ -8,7 +7,7 @@
   import type { Guest } from '../guests';
   import { free, type Config } from '../hardware';
   import { partsOf } from '../property';
-  import { usable, type Storage } from '../storages';
+  import { targetsOn } from '../storages';
   import { change } from './change';
 
   const { guest, config, close }: { guest: Guest; config: Config; close: () => void } = $props();
@@ -44,7 +43,7 @@
       wanted.cipassword = cipassword;
     }
     if (!drive) {
-      const [storage] = usable(await call<Storage[]>('GET', `/nodes/${guest.node}/storage`), 'images');
+      const [storage] = await targetsOn(guest.node, 'images');
       if (!storage) {
         throw new Error(t('This node has no storage for disks that answers: add one, or choose another node.'));
       }

@@ -8,7 +8,7 @@
   import { ended, label } from '../actions';
   import { bytesOf, storageOf } from '../hardware';
   import { partsOf } from '../property';
-  import { usable, type Storage } from '../storages';
+  import { targetsOn, type Storage } from '../storages';
   import { change, type Subject } from './change';
 
   const { guest, config, part, close }: Subject = $props();
@@ -28,8 +28,8 @@
   const path = `/nodes/${guest.node}/qemu/${guest.vmid}`;
 
   // svelte-ignore state_referenced_locally
-  call<Storage[]>('GET', `/nodes/${guest.node}/storage`).then(
-    known => (storages = usable(known, 'images')),
+  targetsOn(guest.node, 'images').then(
+    known => (storages = known),
     () => {},
   );
 
