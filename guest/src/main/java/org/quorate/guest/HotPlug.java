@@ -126,6 +126,11 @@ final class HotPlug {
         at.taps().remove(tap.name());
       }
     }
+    for (Net card : Net.in(then)) {
+      if (card.linkDown()) {
+        new ChangingQemu(qmp).link(card.index(), false);
+      }
+    }
     return Optional.empty();
   }
 

@@ -1,12 +1,15 @@
 package org.quorate.api.access;
 
+import java.util.HashSet;
 import java.util.Set;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.users.AccessPath;
+import org.quorate.api.access.users.Decision;
 import org.quorate.api.access.users.Roles;
 import org.quorate.api.access.users.UserEntry;
+import org.quorate.api.access.users.UserFile;
 import org.quorate.model.UserId;
 
 /** The permission rules for reading and changing permissions (pveum(1), "perm-modify"). */
@@ -63,6 +66,39 @@ record AclRights(UserFiles users) {
         call.require(path, privilege);
         if (nested) {
           call.require(path + ANY_CHILD, privilege);
+        }
+      }
+    }
+    if (!call.flag("delete", false)) {
+      requireNoDemotion(call, path);
+    }
+  }
+
+  /**
+   * A role replaces those inherited from above. Giving an administrator a small one must not take
+   * privileges away from him that the caller could not give back.
+   */
+  private void requireNoDemotion(Call call, String path) {
+    UserFile file = users.fileOf(call);
+    Set<String> holders = new HashSet<>(call.list("users"));
+    holders.addAll(call.list("tokens"));
+    Set<String> affected = new HashSet<>(holders);
+    for (String group : call.list("groups")) {
+      holders.add("@" + group);
+      file.group(group).ifPresent(known -> affected.addAll(known.members()));
+    }
+    if (affected.isEmpty() || call.list("roles").isEmpty()) {
+      return;
+    }
+    Decision before = users.decision();
+    Decision after =
+        new Decision(
+            file.grant(new UserEntry.Acl(true, path, holders, Set.copyOf(call.list("roles")))));
+    for (String name : affected) {
+      UserId who = UserId.parse(name);
+      for (String privilege : before.on(who, path).keySet()) {
+        if (!after.on(who, path).containsKey(privilege) && !call.may(path, privilege)) {
+          call.require(path, MODIFY);
         }
       }
     }

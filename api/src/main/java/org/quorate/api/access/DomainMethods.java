@@ -204,6 +204,7 @@ public final class DomainMethods implements MethodSet {
       throw ApiException.failed("realm '" + Quoted.of(name) + "' has users: delete them first");
     }
     edit(Optional.empty(), config -> config.without(find(config, name).id()));
+    files.edit(file -> file.withoutObject("/access/realm/" + name));
     if (!files.text(RealmFile.secret(name)).isEmpty()) {
       files.editText(RealmFile.secret(name), text -> "");
     }

@@ -55,7 +55,7 @@ public final class FactorMethods implements MethodSet {
             .optional("password", PASSWORD, "The caller's own; root@pam needs none")
             .build();
     return List.of(
-        get(ALL, "The users' second factors.", rights.visibleUsers(), this::list),
+        get(ALL, "The users' second factors.", rights.visibleFactors(), this::list),
         get(USER, "A user's second factors.", rights.read(), call -> rows(seen(call))),
         get(ONE, "A second factor.", rights.read(), this::read),
         change(

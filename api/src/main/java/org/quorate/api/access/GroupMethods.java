@@ -126,7 +126,9 @@ public final class GroupMethods implements MethodSet {
     users.edit(
         file -> {
           UserEntry.Group group = group(call, file);
-          return file.without(group).withoutHolder("@" + group.name());
+          return file.without(group)
+              .withoutHolder("@" + group.name())
+              .withoutObject(GROUPS + "/" + group.name());
         });
     return null;
   }

@@ -2,10 +2,12 @@ package org.quorate.api.access;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.access.files.UserFiles;
+import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.model.UserId;
 
@@ -33,13 +35,22 @@ record UserRights(UserFiles users) {
           "Realm.AllocateUser on the user's realm",
           call -> call.require("/access/realm/" + user(call).realm(), "Realm.AllocateUser"));
 
-  /** For lists whose rows have a {@code userid}. */
+  /** A token sees its owner in the list of users. */
   Permission visibleUsers() {
+    return visible(UserId::owner);
+  }
+
+  Permission visibleFactors() {
+    return visible(caller -> caller);
+  }
+
+  /** For lists whose rows have a {@code userid}. */
+  private Permission visible(UnaryOperator<UserId> self) {
     return Permission.filtered(
         "the caller, and users with " + MODIFY + " or " + AUDIT + WHERE,
         (call, row) -> {
           UserId user = UserId.parse(String.valueOf(row.get("userid")));
-          return user.equals(call.user().owner()) || may(call, user, MODIFY, AUDIT);
+          return user.equals(self.apply(call.user())) || may(call, user, MODIFY, AUDIT);
         });
   }
 
@@ -82,7 +93,10 @@ record UserRights(UserFiles users) {
                 call.require(GROUPS, MODIFY);
               }
               call.list("groups").forEach(group -> call.require(GROUPS + "/" + group, MODIFY));
-            }));
+            }),
+        Permission.guarded(
+            "Permissions.Modify wherever an earlier user of that name left permissions",
+            this::inherit));
   }
 
   Permission change() {
@@ -94,6 +108,20 @@ record UserRights(UserFiles users) {
 
   Permission delete() {
     return REALM.and(administer());
+  }
+
+  /** A realm sync or an edit by hand can remove a user and keep what the user was given. */
+  private void inherit(Call call) {
+    UserId user = user(call);
+    UserFile file = users.fileOf(call);
+    if (file.user(user).isPresent()) {
+      return; // the method refuses it
+    }
+    for (UserEntry.Acl acl : file.all(UserEntry.Acl.class)) {
+      if (acl.holders().stream().anyMatch(user::owns)) {
+        call.require(acl.path(), "Permissions.Modify");
+      }
+    }
   }
 
   private void regroup(Call call) {

@@ -95,7 +95,7 @@ public final class BackupJobs {
                 try {
                   BackupWish wish = BackupWish.of(job.properties(), backups.defaults());
                   List<VmId> chosen = backups.here(wish);
-                  backups.run(wish, chosen, log);
+                  backups.run(wish, chosen, backup -> true, log);
                 } catch (IOException | InvalidInput | ApiException reason) {
                   log.line("ERROR: job '" + job.id() + "': " + reason.getMessage());
                   failed = new IOException(reason.getMessage(), reason);

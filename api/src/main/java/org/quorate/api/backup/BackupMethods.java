@@ -14,6 +14,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.GuestView;
 import org.quorate.api.rights.StorageRights;
+import org.quorate.api.rights.VolumeRights;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -93,7 +94,13 @@ public final class BackupMethods implements MethodSet {
             call.user(),
             log -> {
               elsewhere.forEach(vmid -> log.line("INFO: VM " + vmid + " is not on this node"));
-              backups.run(wish, chosen, log);
+              backups.run(
+                  wish,
+                  chosen,
+                  file ->
+                      VolumeRights.may(
+                          call, file.id(), new VolumeRights.Use.Backup(file::changedSeconds)),
+                  log);
             })
         .toString();
   }

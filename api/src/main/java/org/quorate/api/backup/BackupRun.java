@@ -105,12 +105,18 @@ public final class BackupRun {
     return all;
   }
 
+  /** Which backups the caller of a run may remove. */
+  @FunctionalInterface
+  interface Prunable {
+    boolean test(StoredFile backup) throws IOException;
+  }
+
   /**
    * Saves them all; one that fails does not keep the others from it.
    *
    * @throws IOException when one failed
    */
-  void run(BackupWish wish, List<VmId> chosen, TaskLog log)
+  void run(BackupWish wish, List<VmId> chosen, Prunable prunable, TaskLog log)
       throws IOException, InterruptedException {
     wish.warnings().forEach(log::warn);
     wish.remarks().forEach(remark -> log.line("INFO: " + remark));
@@ -118,7 +124,7 @@ public final class BackupRun {
     for (VmId vmid : chosen) {
       log.line("INFO: Starting Backup of VM " + vmid + " (qemu)");
       try {
-        save(wish, vmid, log);
+        save(wish, vmid, prunable, log);
         log.line("INFO: Finished Backup of VM " + vmid);
       } catch (IOException | InvalidInput | Refused reason) {
         failed++;
@@ -130,7 +136,7 @@ public final class BackupRun {
     }
   }
 
-  private void save(BackupWish wish, VmId vmid, TaskLog log)
+  private void save(BackupWish wish, VmId vmid, Prunable prunable, TaskLog log)
       throws IOException, InterruptedException {
     Progress progress = new VzdumpProgress(log);
     DirectoryFiles files = target(wish); // checked before a guest is shut down
@@ -152,7 +158,12 @@ public final class BackupRun {
         files.keep(made, true);
       }
       if (wish.prune()) {
-        prune(wish, vmid, files, BackupName.parse(made.name()).orElseThrow().time(), log);
+        prune(
+            wish,
+            backups(files, vmid, prunable),
+            files,
+            BackupName.parse(made.name()).orElseThrow().time(),
+            log);
       }
     } finally {
       if (down) {
@@ -173,21 +184,29 @@ public final class BackupRun {
         cluster.get());
   }
 
+  private static List<StoredFile> backups(DirectoryFiles files, VmId vmid, Prunable prunable)
+      throws IOException {
+    List<StoredFile> own = new ArrayList<>();
+    for (StoredFile file : files.list(Content.BACKUP)) {
+      boolean named =
+          BackupName.parse(file.id().name())
+              .filter(name -> name.type().equals("qemu") && name.vmid().equals(vmid))
+              .isPresent();
+      if (named && prunable.test(file)) {
+        own.add(file);
+      }
+    }
+    return own;
+  }
+
   private void prune(
-      BackupWish wish, VmId vmid, DirectoryFiles files, LocalDateTime made, TaskLog log)
+      BackupWish wish, List<StoredFile> own, DirectoryFiles files, LocalDateTime made, TaskLog log)
       throws IOException {
     Retention retention =
         wish.retention()
             .or(() -> rules(wish).map(Retention::parse))
             .orElseGet(() -> new Retention(Map.of()));
-    List<StoredFile> own =
-        files.list(Content.BACKUP).stream()
-            .filter(
-                file ->
-                    BackupName.parse(file.id().name())
-                        .filter(name -> name.type().equals("qemu") && name.vmid().equals(vmid))
-                        .isPresent())
-            .toList();
+
     for (Map.Entry<StoredFile, String> mark : retention.marks(own, made).entrySet()) {
       if (mark.getValue().equals("remove")) {
         files.delete(mark.getKey().id());

@@ -22,6 +22,7 @@ import org.quorate.api.Request;
 import org.quorate.api.TextDigest;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.access.removal.RemovedObjects;
 import org.quorate.guest.config.MappingFile;
 import org.quorate.guest.config.MappingFile.Entry;
 import org.quorate.ha.files.Tree;
@@ -278,6 +279,7 @@ public final class MappingMethods implements MethodSet {
           var unused = known(kind, file, id);
           return file.without(id);
         });
+    new RemovedObjects(tree, lock).revoke("/mapping/" + kind.word() + "/" + id);
     return null;
   }
 }

@@ -258,12 +258,7 @@ public final class PoolMethods implements MethodSet {
           if (parent || !pool.guests().isEmpty() || !pool.storages().isEmpty()) {
             throw ApiException.failed("pool '" + name + "' is not empty");
           }
-          // A later pool of this name must not inherit these permissions.
-          UserFile left = file.without(pool);
-          for (UserEntry.Acl acl : file.all(UserEntry.Acl.class)) {
-            left = acl.path().equals("/pool/" + name) ? left.without(acl) : left;
-          }
-          return left;
+          return file.without(pool).withoutObject("/pool/" + name);
         });
     return null;
   }

@@ -134,7 +134,10 @@ record CreationRights(Guests guests, NewInPool pools) {
                     .getEpochSecond()));
     SortedMap<String, String> saved =
         guests.restores().config(guests.restores().file(backup)).values();
-    requireCopy(call, saved);
+    requireCopy(call, saved, false);
+    if (!present.values().isEmpty()) {
+      OptionRights.requireReturn(call, present.values(), saved);
+    }
     for (Map.Entry<String, String> option : saved.entrySet()) {
       String key = option.getKey();
       boolean recreated = Drive.of(key, option.getValue()).filter(Drive::isSeed).isPresent();
@@ -147,11 +150,14 @@ record CreationRights(Guests guests, NewInPool pools) {
   private void requireClone(Call call) throws IOException {
     var unused = requireAllocation(call, VmId.parse(call.string("newid")));
     VmConfig source = guests.config(call.vmid());
-    requireCopy(call, call.optional("snapname").flatMap(source::snapshot).orElse(source.values()));
+    requireCopy(
+        call,
+        call.optional("snapname").flatMap(source::snapshot).orElse(source.values()),
+        source.isTemplate());
   }
 
-  private static void requireCopy(Call call, SortedMap<String, String> values) {
-    OptionRights.requireCopy(call, values);
+  private static void requireCopy(Call call, SortedMap<String, String> values, boolean template) {
+    OptionRights.requireCopy(call, values, template);
     Optional<StorageId> chosen = call.optional("storage").map(StorageId::new);
     for (Drive drive : Drive.in(values)) {
       if (!drive.cdrom() || drive.isSeed()) {

@@ -1,9 +1,6 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
@@ -88,28 +85,15 @@ public record GuestRights(Guests guests) {
         .and(
             Permission.on(VM, "VM.PowerMgmt").ifGiven("start"),
             Permission.guarded(
-                OPTIONS + " for networks and host resources that it brings back",
+                OPTIONS + " for networks and host resources that it changes",
                 this::requireRollback));
   }
 
-  /** A snapshot must not return what an administrator has taken away since. */
   private void requireRollback(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
-    Map<String, String> returning = new HashMap<>();
-    config.snapshot(call.path("snapname")).ifPresent(returning::putAll);
-    returning.entrySet().removeIf(then -> isPresent(config, then.getKey(), then.getValue()));
-    OptionRights.requireCopy(call, returning);
-  }
-
-  private static boolean isPresent(VmConfig config, String key, String value) {
-    return config.get(key).map(now -> reach(key, now).equals(reach(key, value))).orElse(false);
-  }
-
-  /** The part of a value that permissions depend on. */
-  private static Object reach(String key, String value) {
-    return OptionRights.card(key, value)
-        .<Object>map(card -> List.of(card.bridge(), card.tag(), card.trunks()))
-        .orElse(value);
+    config
+        .snapshot(call.path("snapname"))
+        .ifPresent(saved -> OptionRights.requireReturn(call, config.values(), saved));
   }
 
   static Permission targetStorages() {

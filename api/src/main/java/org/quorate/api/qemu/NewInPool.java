@@ -17,6 +17,7 @@ import org.quorate.api.rights.VmidClaims;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.storage.BackupName;
 
 /** The option {@code pool}: a new guest belongs to it from the start. */
 final class NewInPool {
@@ -38,7 +39,7 @@ final class NewInPool {
    * Where a guest goes.
    *
    * @param isNew false if it replaces a guest
-   * @param claim when its VMID was taken with a pool's privileges alone; see {@link VmidClaims}
+   * @param claim when a pool took its VMID; see {@link VmidClaims}
    */
   record Placement(VmId vmid, Optional<String> pool, boolean isNew, Optional<Long> claim) {}
 
@@ -53,7 +54,13 @@ final class NewInPool {
     if (name.isPresent() && find(users(), name.get()).isEmpty()) {
       throw ApiException.parameter(POOL, "no such pool '" + Quoted.of(name.get()) + "'");
     }
-    boolean claims = !call.may("/vms/" + vmid, "VM.Allocate", "VM.Backup");
+    // Whoever may restore this VMID's own backup brings the earlier guest back.
+    boolean returns =
+        call.optional("archive")
+            .flatMap(BackupName::parse)
+            .filter(backup -> backup.vmid().equals(vmid))
+            .isPresent();
+    boolean claims = name.isPresent() && !returns;
     return new Placement(
         vmid, name, isNew, claims ? Optional.of(Instant.now().getEpochSecond()) : Optional.empty());
   }

@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -124,17 +126,46 @@ final class OptionRights {
   }
 
   /**
-   * Refuses unless the caller may give a guest these stored values, by cloning, restoring or
-   * rolling back. An administrator chose a stored card without a bridge, so that one passes.
+   * Refuses unless the caller may clone or restore a guest with these values. An administrator who
+   * publishes a template has chosen its hook script and arguments, and any stored card without a
+   * bridge.
    */
-  static void requireCopy(Call call, Map<String, String> values) {
+  static void requireCopy(Call call, Map<String, String> values, boolean template) {
     values.forEach(
         (key, value) -> {
-          HostRights.require(call, key, value);
+          if (!template || !key.matches("affinity|args|hookscript")) {
+            HostRights.require(call, key, value);
+          }
           card(key, value)
               .filter(card -> card.bridge().isPresent())
               .ifPresent(card -> NetworkRights.require(call, card));
         });
+  }
+
+  /**
+   * Refuses a rollback or restore that would undo an administrator's change: one that brings a
+   * network or host resource back, or removes a host resource.
+   */
+  static void requireReturn(Call call, Map<String, String> present, Map<String, String> saved) {
+    Set<String> keys = new TreeSet<>(present.keySet());
+    keys.addAll(saved.keySet());
+    for (String key : keys) {
+      Optional<String> now = Optional.ofNullable(present.get(key));
+      Optional<String> then = Optional.ofNullable(saved.get(key));
+      if (!now.map(value -> reach(key, value)).equals(then.map(value -> reach(key, value)))) {
+        now.ifPresent(value -> HostRights.require(call, key, value));
+        then.ifPresent(value -> HostRights.require(call, key, value));
+        then.flatMap(value -> card(key, value))
+            .ifPresent(card -> NetworkRights.require(call, card));
+      }
+    }
+  }
+
+  /** The part of a value that permissions depend on. */
+  private static Object reach(String key, String value) {
+    return card(key, value)
+        .<Object>map(card -> List.of(card.bridge(), card.tag(), card.trunks()))
+        .orElse(value);
   }
 
   /** Refuses unless the caller may use the media, snippets and state storage that a value names. */
@@ -150,7 +181,7 @@ final class OptionRights {
     }
   }
 
-  static Optional<Net> card(String key, String value) {
+  private static Optional<Net> card(String key, String value) {
     return key.matches("net[0-9]+") ? Optional.of(Net.parse(key, value)) : Optional.empty();
   }
 

@@ -41,6 +41,7 @@ public final class ServerTls {
   /** An initialized context with another socket factory. */
   private static final class Context extends SSLContextSpi {
     private final SSLContext delegate;
+    private final ClientConnections connections = new ClientConnections();
 
     Context(SSLContext delegate) {
       this.delegate = delegate;
@@ -48,7 +49,7 @@ public final class ServerTls {
 
     @Override
     protected SSLSocketFactory engineGetSocketFactory() {
-      return new AcceptedSockets(delegate.getSocketFactory());
+      return new AcceptedSockets(delegate.getSocketFactory(), connections);
     }
 
     @Override
@@ -85,8 +86,10 @@ public final class ServerTls {
   /** Layers TLS over accepted connections; it makes no client sockets. */
   private static final class AcceptedSockets extends SSLSocketFactory {
     private final SSLSocketFactory delegate;
+    private final ClientConnections connections;
 
-    AcceptedSockets(SSLSocketFactory delegate) {
+    AcceptedSockets(SSLSocketFactory delegate, ClientConnections connections) {
+      this.connections = connections;
       this.delegate = delegate;
     }
 
@@ -96,6 +99,10 @@ public final class ServerTls {
       SSLSocket socket =
           (SSLSocket) delegate.createSocket(accepted, consumed, /* autoClose= */ true);
       socket.setWantClientAuth(true);
+      if (!connections.admit(accepted)) {
+        // Helidon then ends the connection like any other that its client has closed.
+        accepted.shutdownInput();
+      }
       return socket;
     }
 

@@ -29,7 +29,7 @@ public final class NetworkRights {
 
   /** QEMU's user-mode NAT reaches everything that the host reaches, its loopback too. */
   private static void requireHostNetwork(Call call, Net card) {
-    if (!card.linkDown() && !call.may(ZONE, USE)) {
+    if (!call.may(ZONE, USE)) {
       throw ApiException.denied(
           "%s, %s: without a bridge, net%d uses the host's own networks. Add bridge=NAME"
               .formatted(ZONE, USE, card.index()));

@@ -6,8 +6,8 @@ import org.quorate.ha.files.Tree;
 import org.quorate.model.VmId;
 
 /**
- * When a pool's user took a free VMID. Backups belong to a guest by its VMID, and such a user can
- * choose any free one, so he must not get the backups that an earlier guest left.
+ * When a guest was created in a pool. Backups belong to a guest by its VMID, and VMIDs are reused,
+ * so the pool's users must not get the backups that an earlier guest left.
  */
 public final class VmidClaims {
   private static final String DIRECTORY = "priv/vmid-claims";

@@ -1,12 +1,16 @@
 package org.quorate.api.storage;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.quorate.api.FileLock;
+import org.quorate.api.access.removal.RemovedObjects;
 import org.quorate.api.sections.SectionFile;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.storage.StorageConfig;
 
@@ -14,9 +18,11 @@ import org.quorate.storage.StorageConfig;
 public final class StorageFile {
   private final Tree tree;
   private final SectionFile file;
+  private final RemovedObjects removed;
 
   public StorageFile(Tree tree, FileLock lock) {
     this.tree = tree;
+    this.removed = new RemovedObjects(tree, lock);
     this.file = new SectionFile(tree, lock, StorageConfig.PATH);
   }
 
@@ -35,9 +41,20 @@ public final class StorageFile {
     return tree.read("datacenter.cfg").orElse("");
   }
 
-  /** As {@link SectionFile#edit}. */
+  /** As {@link SectionFile#edit}; a storage that it deletes loses its permissions. */
   public void edit(Optional<String> seen, UnaryOperator<SectionConfig> edit) {
-    file.edit(seen, edit);
+    List<String> deleted = new ArrayList<>();
+    file.edit(
+        seen,
+        before -> {
+          SectionConfig after = edit.apply(before);
+          before.sections().stream()
+              .map(Section::id)
+              .filter(id -> after.section(id).isEmpty())
+              .forEach(deleted::add);
+          return after;
+        });
+    deleted.forEach(id -> removed.revoke("/storage/" + id));
   }
 
   /** Keeps what a storage logs in with, as {@code priv/storage/ID.pw}. */

@@ -1,5 +1,6 @@
 package org.quorate.api.qemu;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -190,7 +191,7 @@ class OptionRightsTest {
           own@pve   | net0=virtio,bridge=vmbr2                         | yes
           own@pve   | net0=virtio,bridge=vmbr2,tag=5                   | vmbr2/5, SDN.Use)
           own@pve   | net0=virtio                                      | own networks
-          own@pve   | net0=virtio,link_down=1                          | yes
+          own@pve   | net0=virtio,link_down=1                          | own networks
           store@pve | net0=virtio                                      | yes
           own@pve   | hostpci0=mapping=gpu,pcie=1                      | yes
           own@pve   | hostpci0=mapping=nic                             | (/mapping/pci/nic, Mapping.Use)
@@ -216,8 +217,9 @@ class OptionRightsTest {
       assertThatCode(() -> TABLE.answer(call, caller, given, none)).doesNotThrowAnyException();
     } else {
       assertThatThrownBy(() -> TABLE.answer(call, caller, given, none))
-          .isInstanceOf(ApiException.class)
-          .hasMessageContaining(answer);
+          .isInstanceOfSatisfying(
+              ApiException.class,
+              refused -> assertThat(refused.sentence() + refused.errors()).contains(answer));
     }
   }
 }

@@ -26,6 +26,10 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.NotManaged;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
+import org.quorate.api.access.AclMethods;
+import org.quorate.api.access.GroupMethods;
+import org.quorate.api.access.PveRealm;
+import org.quorate.api.access.UserMethods;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.backup.BackupRun;
@@ -95,7 +99,10 @@ class TenantRightsTest {
                 new StorageMethods(
                     storages, NODE, new StorageFile(tree, lock), v -> Optional.empty()),
                 new BackupMethods(backups, storages, NODE),
-                new PoolMethods(users, call -> List.of())),
+                new PoolMethods(users, call -> List.of()),
+                new AclMethods(users),
+                new GroupMethods(users),
+                new UserMethods(users, new PveRealm(users))),
             users);
     call(ANNA, "POST /qemu vmid=110 pool=anna scsi0=local:0.01 net0=virtio,bridge=vmbr0,tag=10");
   }
@@ -105,7 +112,9 @@ class TenantRightsTest {
     List<String> words = List.of(request.split(" "));
     Map<String, String> given = new LinkedHashMap<>();
     words.stream().skip(2).map(word -> word.split("=", 2)).forEach(kv -> given.put(kv[0], kv[1]));
-    String path = (words.get(1).startsWith("/pools") ? "" : "/nodes/node1") + words.get(1);
+    String path =
+        (words.get(1).matches("/pools.*|/access/.*|/storage(/[^/]+)?") ? "" : "/nodes/node1")
+            + words.get(1);
     List<String> log = new ArrayList<>();
     Object answer =
         table.answer(
@@ -191,7 +200,16 @@ class TenantRightsTest {
     call(BERT, "POST /qemu vmid=110 force=1 archive=" + own);
     call(BERT, "DELETE /storage/local/prunebackups vmid=110 prune-backups=keep-last=1");
     assertThat(volumes(BERT, "GET " + CONTENT)).containsExactly(own);
-    assertThat(file).exists();
+    call(ROOT, "PUT /storage/local prune-backups=keep-last=1");
+    String newest = backUp(BERT);
+    assertThat(volumes(ROOT, "GET " + CONTENT)).containsExactlyInAnyOrder(old, newest);
+
+    call(BERT, "DELETE /qemu/110");
+    call(ROOT, "POST /qemu vmid=110 pool=bert");
+    assertThat(volumes(BERT, "GET " + CONTENT)).doesNotContain(old);
+    call(BERT, "DELETE /qemu/110");
+    call(ROOT, "POST /qemu vmid=110 pool=anna archive=" + old);
+    assertThat(volumes(ANNA, "GET " + CONTENT)).contains(old);
   }
 
   @Test
@@ -229,6 +247,61 @@ class TenantRightsTest {
         "ide2: local:120/vm-120-disk-0.raw,media=cdrom\n",
         StandardOpenOption.APPEND);
     denied(ANNA, "POST /qemu vmid=111 pool=anna archive=" + backUp(ROOT), "not an ISO image");
+  }
+
+  @Test
+  void aHostResourceIsNotRemovedByACopy() {
+    call(ROOT, "PUT /qemu/110/config scsi1=local:0.01,format=qcow2 delete=scsi0 force=1");
+    call(ANNA, "POST /qemu/110/snapshot snapname=then");
+    String backup = backUp(ANNA);
+    call(ROOT, "PUT /qemu/110/config affinity=0");
+    denied(ANNA, "POST /qemu/110/snapshot/then/rollback", "only root@pam");
+    denied(ANNA, "POST /qemu vmid=110 force=1 archive=" + backup, "only root@pam");
+  }
+
+  @Test
+  void aTemplatesArgumentsAreClonedAndItsDevicesAreNot() {
+    call(ROOT, "PUT /qemu/110/config args=-S");
+    denied(ANNA, "POST /qemu/110/clone newid=111 pool=anna", "only root@pam");
+    call(ROOT, "POST /qemu/110/template");
+    call(ANNA, "POST /qemu/110/clone newid=111 pool=anna");
+    call(ROOT, "PUT /qemu/110/config usb0=host=1234:5678");
+    denied(ANNA, "POST /qemu/110/clone newid=112 pool=anna", "only root@pam");
+  }
+
+  @Test
+  void aTenantSharesAGuestAndDemotesNoAdministrator() {
+    call(ROOT, "PUT /access/acl path=/vms/152 users=anna@pve roles=PVEVMAdmin");
+    call(ROOT, "POST /access/groups groupid=admins");
+    call(ROOT, "POST /access/users userid=boss@pve groups=admins");
+    call(ROOT, "PUT /access/acl path=/ groups=admins roles=Administrator");
+    call(ANNA, "PUT /access/acl path=/vms/152 users=bert@pve roles=PVEVMUser");
+    denied(
+        ANNA, "PUT /access/acl path=/vms/152 users=boss@pve roles=PVEVMUser", "Permissions.Modify");
+    denied(
+        ANNA, "PUT /access/acl path=/vms/152 groups=admins roles=PVEVMUser", "Permissions.Modify");
+  }
+
+  @Test
+  void aUserAdministratorDoesNotInheritARemovedUsersPermissions() throws IOException {
+    Files.writeString(
+        pve.resolve("user.cfg"), "acl:1:/:gone@pve:Administrator:\n", StandardOpenOption.APPEND);
+    call(ROOT, "PUT /access/acl path=/access users=anna@pve roles=PVEUserAdmin");
+    call(ANNA, "POST /access/users userid=fresh@pve");
+    denied(ANNA, "POST /access/users userid=gone@pve", "(/, Permissions.Modify)");
+  }
+
+  @Test
+  void aDeletedStorageOrGroupLeavesNoPermissions() {
+    call(ROOT, "POST /storage storage=old type=dir path=" + dir.resolve("old"));
+    call(ROOT, "POST /access/groups groupid=old");
+    call(ROOT, "PUT /pools/empty storage=old");
+    call(ROOT, "PUT /access/acl path=/storage/old users=anna@pve roles=PVEDatastoreUser");
+    call(ROOT, "PUT /access/acl path=/access/groups/old users=anna@pve roles=PVEUserAdmin");
+    assertThat(pve.resolve("user.cfg")).content().contains("/storage/old", "/groups/old", ":old:");
+    call(ROOT, "DELETE /storage/old");
+    call(ROOT, "DELETE /access/groups/old");
+    assertThat(pve.resolve("user.cfg")).content().doesNotContain("old");
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -232,6 +233,21 @@ public final class UserFile {
   /** Without a user, token or group wherever something was given to it. */
   public UserFile withoutHolder(String holder) {
     return withoutHolders(Set.of(holder));
+  }
+
+  /** Without the permissions on an object's path, and a storage's membership in pools. */
+  public UserFile withoutObject(String path) {
+    UserFile out = this;
+    for (UserEntry.Acl acl : all(UserEntry.Acl.class)) {
+      out = acl.path().equals(path) ? out.without(acl) : out;
+    }
+    for (UserEntry.Pool pool : all(UserEntry.Pool.class)) {
+      Set<String> kept = new TreeSet<>(pool.storages());
+      if (kept.removeIf(storage -> path.equals("/storage/" + storage))) {
+        out = out.with(new UserEntry.Pool(pool.name(), pool.comment(), pool.guests(), kept));
+      }
+    }
+    return out;
   }
 
   /** As {@link #withoutHolder}, for many. */

@@ -1,0 +1,49 @@
+package org.quorate.api.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Idle connections of one address leave room for the others. */
+class ClientConnectionsTest {
+  @TempDir private Path directory;
+
+  @Test
+  void oneAddressCannotTakeAllConnections() throws IOException {
+    InetAddress server = InetAddress.getLoopbackAddress();
+    InetAddress greedy = InetAddress.getByName("127.0.0.2");
+    List<Socket> idle = new ArrayList<>();
+    try (TestNode node = new TestNode("node1", directory.resolve("pve"), directory)) {
+      for (int i = 0; i < RestServer.MAX_CONNECTIONS + 50; i++) {
+        idle.add(new Socket(server, node.port(), greedy, 0));
+      }
+      assertThat(node.client().get("/api2/json/access/domains").status()).isEqualTo(200);
+    } finally {
+      for (Socket socket : idle) {
+        socket.close();
+      }
+    }
+  }
+
+  @Test
+  void closedConnectionsNoLongerCount() throws IOException {
+    try (TestNode node = new TestNode("node1", directory.resolve("pve"), directory)) {
+      for (int i = 0; i < RestServer.MAX_CONNECTIONS + 50; i++) {
+        new Socket(InetAddress.getLoopbackAddress(), node.port()).close();
+      }
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .ignoreExceptions()
+          .until(() -> node.client().get("/api2/json/access/domains").status() == 200);
+    }
+  }
+}
