@@ -48,6 +48,9 @@ final class Forwarder {
   private void forward(Socket client) {
     try (client;
         Socket upstream = connect()) {
+      // Nagle's algorithm would hold back the second TLS record of a message for 40 ms.
+      client.setTcpNoDelay(true);
+      upstream.setTcpNoDelay(true);
       Thread back = Thread.ofVirtual().start(() -> copy(upstream, client));
       copy(client, upstream);
       back.join();
