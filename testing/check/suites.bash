@@ -33,6 +33,11 @@ suite_ha() {
   tagged ha
 }
 
+suite_access() {
+  prepare lab
+  tagged access
+}
+
 # Guests migrate between Debian 12 and 13, so what depends on QEMU's version is tested with both.
 with_other_qemu() {
   local qemu sources

@@ -29,7 +29,7 @@ import org.quorate.lab.setup.Removal;
 
 /** A real lab of a test class's own, up before its first test and gone after its last. */
 @SuppressWarnings("SystemOut") // the lab's progress belongs into the test's output
-final class TestLab
+public final class TestLab
     implements BeforeAllCallback,
         BeforeEachCallback,
         AfterTestExecutionCallback,
@@ -42,7 +42,7 @@ final class TestLab
 
   final Progress progress = new Progress(System.out);
   final LabPlan plan;
-  final LabPaths paths;
+  public final LabPaths paths;
   final NodeShell shell;
   final Cuts cuts;
 
@@ -64,7 +64,7 @@ final class TestLab
    * @param name of the lab's directory under {@code target}
    * @param limit of each command and of each wait
    */
-  TestLab(String name, int nodes, Duration limit) {
+  public TestLab(String name, int nodes, Duration limit) {
     this.plan = new LabPlan(nodes);
     this.paths = new LabPaths(HOME, Path.of("target", name).toAbsolutePath());
     this.shell = new NodeShell(paths);
@@ -150,12 +150,12 @@ final class TestLab
   }
 
   /** Runs a command on the node, which has to succeed, and gives what it printed. */
-  String run(LabNode node, String... argv) {
+  public String run(LabNode node, String... argv) {
     return shell.command(node, argv).within(limit).check();
   }
 
   /** Waits until {@code seen}; where it fails, the node's logs are named. */
-  void waitFor(String what, LabNode node, BooleanSupplier seen) {
+  public void waitFor(String what, LabNode node, BooleanSupplier seen) {
     progress.step(
         "Waiting for " + what,
         () -> new Waiting(what, paths.logs(node).toString(), limit).until(seen));

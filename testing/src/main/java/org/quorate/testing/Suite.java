@@ -17,6 +17,9 @@ public final class Suite {
   /** Failover, fencing and shutdown policies in a lab. */
   public static final String HA = "ha";
 
+  /** What limited accounts can read, change and do over REST in a lab. */
+  public static final String ACCESS = "access";
+
   /** Guests in real QEMU on one host. */
   public static final String GUESTS = "guests";
 
