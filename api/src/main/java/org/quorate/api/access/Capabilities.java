@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The {@code cap} of a login: which privileges the user holds anywhere, so consoles hide the rest.
@@ -51,6 +52,7 @@ final class Capabilities {
           "Permissions.Modify",
           "Realm.Allocate",
           "Realm.AllocateUser");
+  private static final List<String> POOL = List.of("Pool.Allocate", "Pool.Audit");
   private static final List<String> SDN = List.of("SDN.Allocate", "SDN.Audit", "SDN.Use");
   private static final List<String> MAPPING =
       List.of("Mapping.Audit", "Mapping.Modify", "Mapping.Use");
@@ -60,7 +62,7 @@ final class Capabilities {
       Map.of(
           "vms", held(VM),
           "nodes", held(SYS),
-          "dc", held(SYS),
+          "dc", held(Stream.concat(SYS.stream(), POOL.stream()).toList()),
           "storage", held(DATASTORE),
           "access", held(ACCESS),
           "sdn", held(SDN),

@@ -2,6 +2,7 @@ package org.quorate.api.overview;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -176,7 +177,9 @@ public final class ClusterMethods implements MethodSet {
       }
       return wanted.value();
     }
-    return NextId.of(guests.datacenterCfg(), taken).value();
+    Set<VmId> unusable = new HashSet<>(taken);
+    unusable.addAll(resources.reservedForOthers(call));
+    return NextId.of(guests.datacenterCfg(), unusable).value();
   }
 
   private static Map<String, Object> entry(LogEntry entry) {

@@ -20,6 +20,7 @@ import org.quorate.api.overview.GuestConfigs.Kind;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
 import tools.jackson.core.JacksonException;
@@ -57,6 +58,14 @@ public final class Resources {
     this.published = new Published(cluster);
     this.guests = guests;
     this.managerStatus = guests.etcPve().resolve("ha/manager_status");
+  }
+
+  /** The VMIDs that are assigned to others, so that the caller cannot create a guest with them. */
+  List<VmId> reservedForOthers(Call call) {
+    return users.get().assignedVmids().stream()
+        .filter(id -> id.matches("[1-9][0-9]{2,8}") && !call.may("/vms/" + id, "VM.Allocate"))
+        .map(VmId::parse)
+        .toList();
   }
 
   List<Map<String, Object>> guestRows() {

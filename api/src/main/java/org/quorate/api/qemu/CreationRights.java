@@ -11,8 +11,6 @@ import java.util.SortedMap;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.Guests;
 import org.quorate.guest.config.Drive;
@@ -98,9 +96,7 @@ record CreationRights(Guests guests, NewInPool pools) {
     if (guests.everywhere().containsKey(vmid)) {
       throw ApiException.denied(guest + ", " + ALLOCATE + ": VM " + vmid + " already exists");
     }
-    UserFile users = pools.users();
-    if (NewInPool.poolOf(users, vmid).isPresent()
-        || users.all(UserEntry.Acl.class).stream().anyMatch(acl -> acl.path().equals(guest))) {
+    if (pools.users().assignedVmids().contains(vmid.toString())) {
       throw ApiException.denied(
           guest + ", " + ALLOCATE + ": this VMID is reserved for others. Choose another one");
     }

@@ -17,12 +17,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
+import org.quorate.api.Tasks;
+import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
+import org.quorate.api.access.users.UserFile;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.model.NodeName;
+import org.quorate.model.UserId;
 
 /** Three nodes, one of them lost, and what each published. */
 class ClusterMethodsTest {
@@ -178,6 +183,24 @@ class ClusterMethodsTest {
         (type, id, user, body) -> {
           throw ApiException.failed("no tasks here");
         });
+  }
+
+  @Test
+  void theNextIdIsNotOneThatIsReservedForOthers() {
+    UserFile users = UserFile.parse("pool:other::103::\nacl:1:/vms/104:other@pve:PVEVMAdmin:\n");
+    GuestConfigs configs = new GuestConfigs(etcPve);
+    table =
+        new MethodTable(
+            List.of(
+                new ClusterMethods(
+                    new FakeCluster(),
+                    new Resources(new FakeCluster(), configs, () -> users),
+                    configs)));
+    Caller tenant = new Caller(UserId.parse("anna@pve"), "192.0.2.9", null, null, false);
+    Tasks none = new TasksAtOnce(new NodeName("n1"), List.of());
+    assertThat(table.answer(table.find(Verb.GET, "/cluster/nextid"), tenant, Map.of(), none))
+        .isEqualTo(105);
+    assertThat(answer(Map.of())).isEqualTo(103);
   }
 
   @Test

@@ -235,6 +235,18 @@ public final class UserFile {
     return withoutHolders(Set.of(holder));
   }
 
+  /** The VMIDs that a pool or a permission names, whether or not there is such a guest. */
+  public Set<String> assignedVmids() {
+    Set<String> ids = new HashSet<>();
+    all(UserEntry.Pool.class).forEach(pool -> ids.addAll(pool.guests()));
+    for (UserEntry.Acl acl : all(UserEntry.Acl.class)) {
+      if (acl.path().startsWith("/vms/")) {
+        ids.add(acl.path().substring("/vms/".length()));
+      }
+    }
+    return ids;
+  }
+
   /** Without the permissions on an object's path, and a storage's membership in pools. */
   public UserFile withoutObject(String path) {
     UserFile out = this;
