@@ -37,7 +37,9 @@ class CanariesTest {
       texts.add(Base64.getEncoder().encodeToString(bytes));
       texts.add(Base64.getUrlEncoder().encodeToString(bytes));
       texts.add(Request.encode(Base64.getEncoder().encodeToString(bytes)));
-      texts.add(Base64.getMimeEncoder(16, "\\n".getBytes(UTF_8)).encodeToString(bytes));
+      String wrapped = Base64.getMimeEncoder(16, "\n".getBytes(UTF_8)).encodeToString(bytes);
+      texts.add(wrapped);
+      texts.add(wrapped.replace("\n", "\\n"));
     }
     assertThat(texts)
         .allSatisfy(
