@@ -19,6 +19,7 @@ import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
+import org.quorate.api.storage.download.AddressGuard;
 import org.quorate.api.storage.download.Download;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
@@ -38,8 +39,14 @@ final class TransferMethods implements MethodSet {
 
   private final Storages storages;
   private final StorageFile configuration;
+  private final AddressGuard guard;
 
   TransferMethods(Storages storages, StorageFile configuration) {
+    this(storages, configuration, AddressGuard.THIS_NODE);
+  }
+
+  TransferMethods(Storages storages, StorageFile configuration, AddressGuard guard) {
+    this.guard = guard;
     this.configuration = configuration;
     this.storages = storages;
   }
@@ -158,7 +165,6 @@ final class TransferMethods implements MethodSet {
   }
 
   private Object download(Call call) throws IOException {
-
     StorageId storage = new StorageId(call.path("storage"));
     Content content = content(call);
     URI uri = Download.uri(call.string("url"));
@@ -193,7 +199,7 @@ final class TransferMethods implements MethodSet {
   }
 
   private Download downloads(Call call) throws IOException {
-    return Download.of(call.flag("verify-certificates", true), configuration.datacenter());
+    return Download.of(call.flag("verify-certificates", true), configuration.datacenter(), guard);
   }
 
   private static void requireNew(Receiving file) {

@@ -1,27 +1,18 @@
 package org.quorate.api.storage.download;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.nio.channels.SocketChannel;
-import java.nio.channels.UnsupportedAddressTypeException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.tls.UnprovenTls;
@@ -29,15 +20,14 @@ import org.quorate.model.tls.UnprovenTls;
 /**
  * A file on a web server, which must not be at one of the {@link ForbiddenAddresses}. Each host
  * name is resolved once, and the connection goes to an address that was checked; the JDK's HTTP
- * client would resolve it again.
+ * client would resolve it again, so Apache HttpClient makes the requests.
  */
 public final class Download {
   private static final int MAX_REDIRECTS = 5;
   private static final int MAX_PORT = 65_535;
-  private static final Duration CONNECT = Duration.ofSeconds(10);
 
   /** A server that sends nothing for so long has stalled. */
-  private static final Duration SILENCE = Duration.ofSeconds(60);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
@@ -45,10 +35,11 @@ public final class Download {
   private static final Pattern DOMAIN =
       Pattern.compile("(?i)(?:[a-z0-9-]+\\.)*(?!localhost\\.?$)[a-z][a-z0-9-]*\\.?");
 
-  private final boolean verified;
+  private final SSLContext tls;
   private final Optional<HttpProxy> proxy;
   private final Resolver resolver;
-  private final Function<InetAddress, Optional<String>> refusal;
+  private final AddressGuard guard;
+  private final Duration readTimeout;
 
   /** Finds the addresses of a host name. */
   @FunctionalInterface
@@ -56,18 +47,17 @@ public final class Download {
     InetAddress[] addresses(String host) throws UnknownHostException;
   }
 
-  /**
-   * @param refusal why an address must not be asked; empty when it may
-   */
   Download(
-      boolean verified,
+      SSLContext tls,
       Optional<HttpProxy> proxy,
       Resolver resolver,
-      Function<InetAddress, Optional<String>> refusal) {
-    this.verified = verified;
+      AddressGuard guard,
+      Duration readTimeout) {
+    this.tls = tls;
     this.proxy = proxy;
     this.resolver = resolver;
-    this.refusal = refusal;
+    this.guard = guard;
+    this.readTimeout = readTimeout;
   }
 
   /**
@@ -76,15 +66,13 @@ public final class Download {
    * @param verified whether the server must show a certificate that this node trusts
    * @param datacenter the text of datacenter.cfg, for its {@code http_proxy}
    */
-  public static Download of(boolean verified, String datacenter) throws IOException {
+  public static Download of(boolean verified, String datacenter, AddressGuard guard)
+      throws IOException {
     return new Download(
-        verified,
-        HttpProxy.of(datacenter),
-        InetAddress::getAllByName,
-        ForbiddenAddresses.ofThisNode()::refusal);
+        tls(verified), HttpProxy.of(datacenter), InetAddress::getAllByName, guard, READ_TIMEOUT);
   }
 
-  /** An open answer. */
+  /** An open response. Closing its content drops the connection without reading the rest. */
   public record File(URI uri, long length, Optional<String> type, InputStream content) {}
 
   /**
@@ -136,18 +124,18 @@ public final class Download {
   public File open(String verb, URI from) throws IOException {
     URI uri = from;
     for (int i = 0; i <= MAX_REDIRECTS; i++) {
-      HttpAnswer answer = ask(verb, uri, allowedAddresses(uri.getHost()));
-      if (answer.status() == 200) {
-        return new File(uri, answer.length(), answer.header("content-type"), answer.body());
+      Response response = request(verb, uri);
+      if (response.status() == 200) {
+        return new File(uri, response.length(), response.header("content-type"), response);
       }
-      answer.body().close();
-      String next = answer.header("location").orElse("");
-      if (!REDIRECTS.contains(answer.status()) || next.isEmpty()) {
+      response.close();
+      String next = response.header("location").orElse("");
+      if (!REDIRECTS.contains(response.status()) || next.isEmpty()) {
         throw new IOException(
             "'%s' answers with status %d: is the URL right%s?"
                 .formatted(
                     uri.getHost(),
-                    answer.status(),
+                    response.status(),
                     proxy.isPresent() ? ", and http_proxy in datacenter.cfg" : ""));
       }
       uri = redirected(uri, next);
@@ -178,7 +166,7 @@ public final class Download {
       throw new IOException("the name '" + host + "' is not known", unknown);
     }
     for (InetAddress address : addresses) {
-      Optional<String> why = refusal.apply(address);
+      Optional<String> why = guard.refusal(address);
       if (why.isPresent()) {
         throw new InvalidInput(why.get());
       }
@@ -186,106 +174,31 @@ public final class Download {
     return addresses;
   }
 
-  private HttpAnswer ask(String verb, URI uri, List<InetAddress> addresses) throws IOException {
-    boolean secure = uri.getScheme().equalsIgnoreCase("https");
-    int port = uri.getPort() >= 0 ? uri.getPort() : secure ? 443 : 80;
-    URI ascii = URI.create(uri.toASCIIString());
-    String authority = uri.getHost() + (uri.getPort() < 0 ? "" : ":" + port);
-    String target =
-        (ascii.getRawPath().isEmpty() ? "/" : ascii.getRawPath())
-            + (ascii.getRawQuery() == null ? "" : "?" + ascii.getRawQuery());
-    Socket socket =
-        proxy.isPresent()
-            ? connect(proxy.get())
-            : connect("'" + uri.getHost() + "'", addresses, port);
-    boolean answered = false;
-    try {
-      String headers = "User-Agent: Quorate\r\nAccept: */*\r\nConnection: close\r\n";
-      if (secure) {
-        if (proxy.isPresent()) {
-          tunnel(socket, uri.getHost() + ":" + port);
-        }
-        socket = secured(socket, uri.getHost(), port);
-      } else if (proxy.isPresent()) {
-        target = "http://" + authority + target;
-        headers += proxyAuthorization();
-      }
-      send(socket, verb + " " + target, authority, headers);
-      HttpAnswer answer = new HttpAnswer(new BufferedInputStream(socket.getInputStream()));
-      answered = true;
-      return answer;
-    } catch (IOException failed) {
-      throw new IOException(
-          "cannot download from '" + uri.getHost() + "': " + failed.getMessage(), failed);
-    } finally {
-      if (!answered) {
-        socket.close();
-      }
+  private Response request(String verb, URI uri) throws IOException {
+    List<InetAddress> addresses = allowedAddresses(uri.getHost());
+    String source = "'" + uri.getHost() + "'";
+    if (proxy.isPresent()) {
+      addresses = proxyAddresses(proxy.get());
+      source += " through " + name(proxy.get());
     }
+    return Response.to(
+        verb, uri, SingleUseClient.create(addresses, proxy, tls, readTimeout), source);
   }
 
   /** The administrator chose the proxy, so it may be anywhere, also on this node. */
-  private Socket connect(HttpProxy via) throws IOException {
-    String name = "the proxy '" + via.host() + "' (http_proxy in datacenter.cfg)";
+  private List<InetAddress> proxyAddresses(HttpProxy via) throws IOException {
     try {
-      return connect(name, List.of(resolver.addresses(via.host())), via.port());
+      return List.of(resolver.addresses(via.host()));
     } catch (UnknownHostException unknown) {
-      throw new IOException("the name of " + name + " is not known", unknown);
+      throw new IOException("the name of " + name(via) + " is not known", unknown);
     }
   }
 
-  private static Socket connect(String name, List<InetAddress> addresses, int port)
-      throws IOException {
-    String why = "it has no address";
-    for (InetAddress address : addresses) {
-      Socket socket = SocketChannel.open().socket(); // so that stopping the task interrupts a read
-      try {
-        socket.connect(new InetSocketAddress(address, port), (int) CONNECT.toMillis());
-        socket.setSoTimeout((int) SILENCE.toMillis());
-        return socket;
-      } catch (IOException | UnsupportedAddressTypeException failed) {
-        socket.close();
-        why = String.valueOf(failed.getMessage());
-      }
-    }
-    throw new IOException(name + " cannot be reached: " + why);
+  private static String name(HttpProxy via) {
+    return "the proxy '" + via.host() + "' (http_proxy in datacenter.cfg)";
   }
 
-  private void tunnel(Socket socket, String authority) throws IOException {
-    send(socket, "CONNECT " + authority, authority, proxyAuthorization());
-    int status = new HttpAnswer(socket.getInputStream()).status();
-    if (status / 100 != 2) {
-      throw new IOException(
-          "the proxy answers with status " + status + ": check http_proxy in datacenter.cfg");
-    }
-  }
-
-  private String proxyAuthorization() {
-    return proxy
-        .flatMap(HttpProxy::authorization)
-        .map(value -> "Proxy-Authorization: " + value.reveal() + "\r\n")
-        .orElse("");
-  }
-
-  private static void send(Socket socket, String request, String host, String headers)
-      throws IOException {
-    String head = request + " HTTP/1.1\r\nHost: " + host + "\r\n" + headers + "\r\n";
-    socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private Socket secured(Socket plain, String host, int port) throws IOException {
-    String name = host.replaceAll("[\\[\\]]", "");
-    SSLSocket socket = (SSLSocket) tls().getSocketFactory().createSocket(plain, name, port, true);
-    if (verified) {
-      SSLParameters parameters = socket.getSSLParameters();
-      parameters.setEndpointIdentificationAlgorithm("HTTPS");
-      socket.setSSLParameters(parameters);
-    }
-    socket.startHandshake();
-    return socket;
-  }
-
-  private SSLContext tls() throws IOException {
+  static SSLContext tls(boolean verified) throws IOException {
     if (!verified) {
       return UnprovenTls.context(); // as the caller asked for; the file's checksum can still tell
     }

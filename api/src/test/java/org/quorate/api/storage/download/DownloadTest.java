@@ -2,12 +2,14 @@ package org.quorate.api.storage.download;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -24,14 +26,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.assertj.core.api.ThrowingConsumer;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,14 +51,33 @@ import org.quorate.model.tls.UnprovenTls;
 import org.quorate.storage.process.Program;
 
 /** What is fetched from a web server, here one of the test's own, and where nobody is asked. */
+@Timeout(120)
 class DownloadTest {
+  /** Longer than a test may run, so that no test passes because a read timed out. */
+  private static final Duration PATIENT = Duration.ofMinutes(10);
+
+  private static final String IMAGE = "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nimage";
+  private static final String UNFINISHED = "HTTP/1.1 200 OK\r\nContent-Length: 999999\r\n\r\nan";
+  private static final String TUNNEL = "HTTP/1.1 200 Connection established\r\n\r\n";
+
+  /** With a self-signed certificate for mirror.invalid. */
+  private static SSLSocketFactory serverTls;
+
+  /** Trusts that certificate. */
+  private static SSLContext trusting;
+
+  private static TrustManager[] trustManagers;
+
   private HttpServer server;
   private URI home;
 
-  /**
-   * Request lines with their Host and Proxy-Authorization, as {@link #scripted} servers got them.
-   */
+  /** Request lines as {@link #scripted} servers got them, with all but the constant headers. */
   private final List<String> requests = new CopyOnWriteArrayList<>();
+
+  /** One permit for each server that began to {@link #stall}, and for each whose client left. */
+  private final Semaphore stalled = new Semaphore(0);
+
+  private final Semaphore disconnected = new Semaphore(0);
 
   private static final ForbiddenAddresses NODE =
       new ForbiddenAddresses(
@@ -84,16 +114,21 @@ class DownloadTest {
   }
 
   /** Every name leads to this machine's loopback address, which is allowed. */
-  private static Download download(String datacenter) {
+  private static Download download(String datacenter) throws IOException {
     return download(true, datacenter);
   }
 
-  private static Download download(boolean verified, String datacenter) {
+  private static Download download(boolean verified, String datacenter) throws IOException {
+    return download(Download.tls(verified), datacenter, PATIENT);
+  }
+
+  private static Download download(SSLContext tls, String datacenter, Duration readTimeout) {
     return new Download(
-        verified,
+        tls,
         HttpProxy.of(datacenter),
         host -> new InetAddress[] {InetAddress.getLoopbackAddress()},
-        address -> Optional.empty());
+        address -> Optional.empty(),
+        readTimeout);
   }
 
   /** A server on loopback that sends one response, and returns its port. */
@@ -106,6 +141,14 @@ class DownloadTest {
   }
 
   private int scripted(String response, Then then) throws IOException {
+    return serving(
+        client -> {
+          answer(client, response);
+          then.with(client);
+        });
+  }
+
+  private int serving(Then then) throws IOException {
     ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     listening.setSoTimeout(30_000);
     Thread.ofVirtual()
@@ -113,7 +156,6 @@ class DownloadTest {
             () -> {
               try (listening;
                   Socket client = listening.accept()) {
-                answer(client, response);
                 then.with(client);
               } catch (Exception left) {
                 // The client's side of it is what the test asserts.
@@ -127,7 +169,7 @@ class DownloadTest {
         new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));
     in.lines()
         .takeWhile(line -> !line.isEmpty())
-        .filter(line -> line.matches(".* HTTP/1.1|(Host|Proxy-Authorization): .*"))
+        .filter(line -> !line.matches("(User-Agent|Accept|Connection): .*"))
         .forEach(requests::add);
     client.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
   }
@@ -140,15 +182,14 @@ class DownloadTest {
   }
 
   @Test
-  void eachRedirectIsCheckedBeforeItIsFollowed() {
+  void eachRedirectIsCheckedBeforeItIsFollowed() throws IOException {
     for (int refused = 1; refused <= 2; refused++) {
       int last = refused;
       AtomicInteger checks = new AtomicInteger();
       Download wary =
-          new Download(
+          Download.of(
               true,
-              Optional.empty(),
-              InetAddress::getAllByName,
+              "",
               address -> Optional.of("not you").filter(why -> checks.incrementAndGet() == last));
       assertThatThrownBy(() -> wary.open("GET", home.resolve("/old.iso")))
           .isInstanceOf(InvalidInput.class)
@@ -192,8 +233,8 @@ class DownloadTest {
             "Proxy-Authorization: Basic bWU6cEBzK3M=");
   }
 
-  @Test
-  void httpsIsTunneledAndTheServerIsVerified(@TempDir Path dir) throws Exception {
+  @BeforeAll
+  static void aCertificate(@TempDir Path dir) throws Exception {
     Path store = dir.resolve("server.p12");
     List<String> argv = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
     argv.addAll(
@@ -203,18 +244,32 @@ class DownloadTest {
     argv.add(store.toString());
     assertThat(Program.run(argv, Duration.ofMinutes(1)).exitCode()).isZero();
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-    keys.init(KeyStore.getInstance(store.toFile(), "secret".toCharArray()), "secret".toCharArray());
-    SSLSocketFactory sockets = UnprovenTls.context(keys.getKeyManagers()).getSocketFactory();
-    Then server =
-        client -> {
-          try (Socket tls = sockets.createSocket(client, null, true)) {
-            answer(tls, "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nimage");
-          }
-        };
+    KeyStore both = KeyStore.getInstance(store.toFile(), "secret".toCharArray());
+    keys.init(both, "secret".toCharArray());
+    serverTls = UnprovenTls.context(keys.getKeyManagers()).getSocketFactory();
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(both);
+    trusting = SSLContext.getInstance("TLS");
+    trustManagers = trust.getTrustManagers();
+    trusting.init(null, trustManagers, null);
+  }
+
+  /** Continues a connection as an HTTPS server. */
+  private Then https(String response, Then then) {
+    return client -> {
+      try (Socket tls = serverTls.createSocket(client, null, true)) {
+        answer(tls, response);
+        then.with(tls);
+      }
+    };
+  }
+
+  @Test
+  void httpsIsTunneledAndTheServerIsVerified() throws Exception {
+    Then server = https(IMAGE, client -> {});
     URI uri = URI.create("https://mirror.invalid/a");
     String proxy = "http_proxy: http://me:pw@127.0.0.1:";
-    String open = "HTTP/1.1 200 Connection established\r\n\r\n";
-    assertThat(download(false, proxy + scripted(open, server)).open("GET", uri).content())
+    assertThat(download(false, proxy + scripted(TUNNEL, server)).open("GET", uri).content())
         .hasContent("image");
     assertThat(requests)
         .containsExactly(
@@ -223,8 +278,173 @@ class DownloadTest {
             "Proxy-Authorization: Basic bWU6cHc=",
             "GET /a HTTP/1.1",
             "Host: mirror.invalid");
-    assertThatThrownBy(() -> download(true, proxy + scripted(open, server)).open("GET", uri))
+    assertThatThrownBy(() -> download(true, proxy + scripted(TUNNEL, server)).open("GET", uri))
         .hasCauseInstanceOf(SSLHandshakeException.class);
+  }
+
+  @Test
+  void aTrustedCertificateIsValidOnlyForItsName() throws IOException {
+    Then server = https(IMAGE, client -> {});
+    Download download = download(trusting, "", PATIENT);
+    assertThat(
+            download.open("GET", URI.create("https://mirror.invalid:" + serving(server))).content())
+        .hasContent("image");
+    assertThatThrownBy(
+            () -> download.open("GET", URI.create("https://other.invalid:" + serving(server))))
+        .hasCauseInstanceOf(SSLHandshakeException.class);
+    assertThat(
+            download(false, "")
+                .open("GET", URI.create("https://other.invalid:" + serving(server)))
+                .content())
+        .hasContent("image");
+  }
+
+  @Test
+  void aRefusedTunnelIsNotTakenForTheServersResponse() throws IOException {
+    int port =
+        scripted("HTTP/1.1 302 Found\r\nLocation: /b\r\nContent-Length: 9\r\n\r\n", this::stall);
+    assertThatThrownBy(
+            () ->
+                download("http_proxy: http://127.0.0.1:" + port)
+                    .open("GET", URI.create("https://mirror.invalid/a")))
+        .hasMessageContainingAll("http_proxy", "CONNECT with status 302");
+  }
+
+  @Test
+  void aRedirectKeepsItsUrlAndCarriesNoCookie() throws IOException {
+    int second = scripted(IMAGE);
+    int first =
+        scripted(
+            "HTTP/1.1 302 Found\r\nSet-Cookie: a=b\r\nLocation: http://mirror.invalid:"
+                + second
+                + "//\u00e4%2F+?b=%2f+#c\r\n\r\n");
+    assertThat(download("").open("GET", URI.create("HTTP://mirror.invalid:" + first)).content())
+        .hasContent("image");
+    assertThat(requests)
+        .containsExactly(
+            "GET / HTTP/1.1",
+            "Host: mirror.invalid:" + first,
+            "GET //%C3%A4%2F+?b=%2f+ HTTP/1.1",
+            "Host: mirror.invalid:" + second);
+  }
+
+  @Test
+  void aBodyIsNotDecompressed() throws IOException {
+    assertThat(get("HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\n\r\nimage")).isEqualTo("image");
+  }
+
+  @Test
+  void aRequestIsNotRetried() {
+    AtomicInteger received = new AtomicInteger();
+    server.createContext(
+        "/busy",
+        exchange -> {
+          received.incrementAndGet();
+          exchange.sendResponseHeaders(503, -1);
+          exchange.close();
+        });
+    assertThatThrownBy(() -> download("").open("GET", home.resolve("/busy")))
+        .hasMessageContaining("status 503");
+    assertThat(received).hasValue(1);
+  }
+
+  @Test
+  void interimResponsesChunkHeadersAndTrailersAreLimited() {
+    String chunked = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
+    for (String response :
+        List.of(
+            "HTTP/1.1 103 Early Hints\r\nX: %s\r\n\r\n".formatted("y".repeat(10_000)).repeat(7)
+                + IMAGE,
+            chunked + "1;" + "x".repeat(70_000) + "\r\na\r\n0\r\n\r\n",
+            chunked + "0\r\n" + "X: y\r\n".repeat(12_000) + "\r\n")) {
+      assertThatThrownBy(() -> get(response)).hasMessageContaining("limit of 64 KiB");
+    }
+  }
+
+  /** Sends nothing more, until the client closes the connection. */
+  private void stall(Socket client) throws IOException {
+    stalled.release();
+    try {
+      client.getInputStream().transferTo(OutputStream.nullOutputStream());
+    } finally {
+      disconnected.release();
+    }
+  }
+
+  /** Downloads whose server stalls: before the headers, in the handshake and in the body. */
+  private List<ThrowingCallable> stalledDownloads(Duration readTimeout) {
+    Download direct = download(trusting, "", readTimeout);
+    return List.of(
+        () -> read(direct, "http://mirror.invalid:" + scripted("", this::stall)),
+        () -> read(direct, "http://mirror.invalid:" + scripted(UNFINISHED, this::stall)),
+        () -> read(direct, "https://mirror.invalid:" + serving(this::stall)),
+        () -> read(direct, "https://mirror.invalid:" + serving(https(UNFINISHED, this::stall))),
+        () ->
+            read(
+                download(
+                    trusting,
+                    "http_proxy: http://127.0.0.1:" + scripted(TUNNEL, this::stall),
+                    readTimeout),
+                "https://mirror.invalid"));
+  }
+
+  private static void read(Download download, String url) throws IOException {
+    try (InputStream in = download.open("GET", URI.create(url)).content()) {
+      in.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  @Test
+  void aStalledServerIsAnError() {
+    for (ThrowingCallable download : stalledDownloads(Duration.ofMillis(300))) {
+      assertThatThrownBy(download).hasMessageContainingAll("'mirror.invalid'", "timed out");
+    }
+  }
+
+  @Test
+  void anInterruptEndsADownloadThatWaits() throws Exception {
+    for (ThrowingCallable download : stalledDownloads(PATIENT)) {
+      FutureTask<Throwable> failure = new FutureTask<>(() -> catchThrowable(download));
+      Thread task = Thread.ofPlatform().daemon().start(failure);
+      stalled.acquire();
+      task.interrupt();
+      assertThat(failure.get()).hasMessageContaining("the task was stopped");
+      disconnected.acquire();
+    }
+  }
+
+  @Test
+  void closingDropsTheConnectionWithoutReadingTheBody() throws Exception {
+    int target = serving(https(UNFINISHED, this::stall));
+    int redirect =
+        scripted(
+            "HTTP/1.1 302 Found\r\nContent-Length: 999999\r\nLocation: https://mirror.invalid:"
+                + target
+                + "\r\n\r\n",
+            this::stall);
+    download(trusting, "", PATIENT)
+        .open("GET", URI.create("http://mirror.invalid:" + redirect))
+        .content()
+        .close();
+    disconnected.acquire(2);
+    assertThat(Thread.interrupted()).as("ended by the test's timeout").isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  @Timeout(30)
+  void aServerThatIgnoresTheEndOfTlsDoesNotDelayTheDownload(String protocol) throws Exception {
+    SSLContext tls = SSLContext.getInstance(protocol);
+    tls.init(null, trustManagers, null);
+    Download download = download(tls, "", PATIENT);
+    Semaphore done = new Semaphore(0);
+    try {
+      read(download, "https://mirror.invalid:" + serving(https(IMAGE, client -> done.acquire())));
+      int port = serving(https(UNFINISHED, client -> done.acquire()));
+      download.open("GET", URI.create("https://mirror.invalid:" + port)).content().close();
+    } finally {
+      done.release(2);
+    }
   }
 
   @Test
@@ -239,21 +459,25 @@ class DownloadTest {
             () -> Download.uri("https://me:CANARY#?/ @mirror.invalid/a"),
             () -> Download.uri("ftp://mirror.invalid/a?token=CANARY"),
             () -> Download.uri("ftp://mirror.invalid/a?user=a@b&token=CANARY"),
+            () -> get("unknown command GET /a?token=CANARY\r\n\r\n"),
+            () -> get("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nCANARY\r\n"),
             () -> get("HTTP/1.1 302 Found\r\nLocation: http://me:CANARY@a b/\r\n\r\n"));
     for (ThrowingCallable failure : failures) {
       assertThatThrownBy(failure)
           .isInstanceOfAny(IOException.class, InvalidInput.class)
-          .hasMessageNotContaining("CANARY");
+          .satisfies(
+              thrown -> assertThat(Throwables.getStackTrace(thrown)).doesNotContain("CANARY"));
     }
     assertThat(Download.shown(uri)).isEqualTo("https://mirror.invalid/a?***");
   }
 
   @Test
   void everyAddressOfThisNodeIsRefused() throws IOException {
-    ForbiddenAddresses forbidden = ForbiddenAddresses.ofThisNode();
     assertThat(NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses))
         .isNotEmpty()
-        .allMatch(address -> forbidden.refusal(address).isPresent());
+        .allSatisfy(
+            (ThrowingConsumer<InetAddress>)
+                address -> assertThat(AddressGuard.THIS_NODE.refusal(address)).isPresent());
   }
 
   /** By the check itself: nothing is connected to. */

@@ -1,0 +1,15 @@
+package org.quorate.api.storage.download;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Optional;
+
+/** Decides which addresses a download may connect to. */
+@FunctionalInterface
+public interface AddressGuard {
+  /** Refuses the {@link ForbiddenAddresses}, with the interfaces that the node has at the time. */
+  AddressGuard THIS_NODE = address -> ForbiddenAddresses.ofThisNode().refusal(address);
+
+  /** Why the address is refused; empty if it is allowed. */
+  Optional<String> refusal(InetAddress address) throws IOException;
+}
