@@ -12,6 +12,7 @@ import org.quorate.api.Request;
 import org.quorate.api.TaskLog;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
+import org.quorate.model.Upid;
 
 /**
  * One node's part of what is done on many: a task there, whose log goes into this one's as it
@@ -34,16 +35,16 @@ record NodeWork(
   void run(String action, Map<String, String> parameters) throws InterruptedException {
     String task;
     try {
-      task = String.valueOf(ask(Verb.POST, "/" + action, parameters));
+      task = "/tasks/" + Upid.pathSegment(String.valueOf(ask(Verb.POST, "/" + action, parameters)));
     } catch (ApiException refused) {
       log.warn("node '" + node + "': " + refused.sentence());
       return;
     }
     try {
-      watch("/tasks/" + task);
+      watch(task);
     } catch (InterruptedException stop) {
       try {
-        var unused = ask(Verb.DELETE, "/tasks/" + task, Map.of());
+        var unused = ask(Verb.DELETE, task, Map.of());
       } catch (ApiException away) {
         log.warn("node '" + node + "': its part was not stopped: " + away.sentence());
       }
