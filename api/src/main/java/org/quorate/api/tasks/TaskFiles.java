@@ -1,6 +1,7 @@
 package org.quorate.api.tasks;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.quorate.model.Upid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files below /var/log/pve/tasks: a log per task in a directory named by the last hexadecimal
@@ -24,7 +27,7 @@ import org.quorate.model.Upid;
  * active} of the running ones.
  */
 final class TaskFiles {
-  /** About 2,500 tasks; two such files are kept. */
+  /** About 2,500 tasks; two such files are kept, with the logs that they name. */
   static final long MAX_INDEX_BYTES = 256 * 1024;
 
   /** NAME_MAX of Linux file systems. */
@@ -33,6 +36,8 @@ final class TaskFiles {
   private static final String INDEX = "index";
   private static final String OLD_INDEX = "index.1";
   private static final String ACTIVE = "active";
+
+  private static final Logger LOG = LoggerFactory.getLogger(TaskFiles.class);
 
   private final Path directory;
 
@@ -105,6 +110,7 @@ final class TaskFiles {
     Files.createDirectories(directory);
     Path index = directory.resolve(INDEX);
     if (Files.exists(index) && Files.size(index) > MAX_INDEX_BYTES) {
+      deleteOldLogs();
       Files.move(
           index,
           directory.resolve(OLD_INDEX),
@@ -113,6 +119,17 @@ final class TaskFiles {
     }
     Files.writeString(
         index, ended.line() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+
+  /** Deletes the logs that the index to be dropped names. A failure does not stop the rotation. */
+  private void deleteOldLogs() {
+    try {
+      for (TaskRow dropped : rows(OLD_INDEX)) {
+        Files.deleteIfExists(log(dropped.upid()));
+      }
+    } catch (IOException | UncheckedIOException failed) {
+      LOG.warn("cannot delete old task logs in {}: {}", directory, failed.toString());
+    }
   }
 
   /** The ended tasks, newest first. */

@@ -255,4 +255,26 @@ class TaskListTest {
     TaskRow.parse(line).ifPresent(row -> assertThat(TaskRow.parse(row.line())).contains(row));
     assertThat(TaskEnd.ofLastLine(line)).isEmpty();
   }
+
+  @Test
+  void logsAreDeletedWithTheIndexThatNamesThem() throws IOException {
+    Upid oldest = run(log -> {});
+    fillIndex();
+    Upid older = run(log -> {});
+    assertThat(tasks.log(oldest)).exists();
+
+    fillIndex();
+    Upid newest = run(log -> {});
+
+    assertThat(tasks.archive()).extracting(TaskRow::upid).containsExactly(newest, older);
+    assertThat(tasks.log(oldest)).doesNotExist();
+    assertThat(tasks.log(older)).exists();
+    assertThat(tasks.log(newest)).exists();
+  }
+
+  private void fillIndex() throws IOException {
+    Path index = directory.resolve("index");
+    Files.writeString(
+        index, Files.readString(index) + "x".repeat((int) TaskFiles.MAX_INDEX_BYTES) + "\n");
+  }
 }
