@@ -22,6 +22,7 @@ import org.quorate.api.console.ConsoleEnd;
 import org.quorate.api.console.ConsoleOpener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Turns {@code GET …/vncwebsocket} into a WebSocket. The method itself says who may and whether the
@@ -55,6 +56,8 @@ final class ConsoleUpgrade implements Http1Upgrader {
     if (key.isEmpty()) {
       return null;
     }
+    // Anyone can send an upgrade, and its refusal is not delayed: that must not fill the journal.
+    Level level = Level.DEBUG;
     try {
       String path = ApiPath.of(prologue.uriPath().rawPath()).method();
       if (!path.endsWith(METHOD)) {
@@ -63,6 +66,9 @@ final class ConsoleUpgrade implements Http1Upgrader {
       Caller caller =
           identification.caller(
               Verb.GET, false, RestHandler.evidence(headers, context.remotePeer()));
+      if (caller.user() != null) {
+        level = Level.INFO;
+      }
       Map<String, String> parameters =
           RequestParameters.merge(prologue.query().rawValue(), null, new byte[0]);
       Request request = new Request(Verb.GET, path, parameters, caller);
@@ -90,7 +96,7 @@ final class ConsoleUpgrade implements Http1Upgrader {
       }
       return new ConsoleConnection(context, console, () -> identification.isLockedOut(caller));
     } catch (ApiException | IOException refused) {
-      LOG.info("console not opened: {}", refused.getMessage());
+      LOG.atLevel(level).log("console not opened: {}", refused.getMessage());
       return null;
     }
   }

@@ -10,8 +10,6 @@ import java.util.StringTokenizer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.JsonParameters;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The parameters of a request from its query and its body. The query wins; a body without a content
@@ -21,8 +19,6 @@ import tools.jackson.databind.json.JsonMapper;
 public final class RequestParameters {
   /** Browsers' cache buster, which means nothing. */
   private static final String CACHE_BUSTER = "_dc";
-
-  private static final JsonMapper JSON = JsonMapper.shared();
 
   private RequestParameters() {}
 
@@ -40,7 +36,7 @@ public final class RequestParameters {
       String text = new String(body, StandardCharsets.UTF_8);
       switch (mediaType(contentType)) {
         case "", "application/x-www-form-urlencoded" -> out.putAll(form(text));
-        case "application/json" -> out.putAll(json(text));
+        case "application/json" -> out.putAll(JsonBody.parameters(text));
         default ->
             throw new ApiException(
                 506, "Content type not supported: send a form or application/json");
@@ -82,21 +78,6 @@ public final class RequestParameters {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {
       throw new ApiException(400, "The parameters are not percent-encoded correctly");
-    }
-  }
-
-  private static Map<String, String> json(String text) {
-    if (!(parsed(text) instanceof Map<?, ?> object)) {
-      throw new ApiException(400, "The body is not a JSON object");
-    }
-    return JsonParameters.of(object);
-  }
-
-  private static @Nullable Object parsed(String text) {
-    try {
-      return JSON.readValue(text, Object.class);
-    } catch (JacksonException malformed) {
-      throw new ApiException(400, "The body is not JSON: " + malformed.getOriginalMessage());
     }
   }
 }

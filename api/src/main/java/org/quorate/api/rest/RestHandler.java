@@ -10,6 +10,7 @@ import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,7 @@ final class RestHandler implements Handler {
   private final Identification identification;
   private final Duration refusalDelay;
   private final Logins logins = new Logins(Logins.AT_ONCE, Logins.PATIENCE);
+  private final ClientNetworks networks = new ClientNetworks();
   private final RequestsInProgress inProgress = new RequestsInProgress();
 
   RestHandler(Dispatcher dispatcher, Identification identification, Duration refusalDelay) {
@@ -62,7 +64,7 @@ final class RestHandler implements Handler {
       return;
     }
     boolean login = isLogin(request, path.method());
-    String address = request.remotePeer().host();
+    String address = login ? client(request.remotePeer()) : "";
     if (login) {
       try {
         logins.enter(address);
@@ -78,6 +80,12 @@ final class RestHandler implements Handler {
         logins.leave(address);
       }
     }
+  }
+
+  private String client(PeerInfo peer) {
+    return peer.address() instanceof InetSocketAddress socket
+        ? networks.client(socket.getAddress())
+        : peer.host();
   }
 
   /** What changes something without a ticket checks a secret. */
@@ -112,7 +120,7 @@ final class RestHandler implements Handler {
     ServerRequestHeaders headers = request.headers();
     boolean upload = verb == Verb.POST && isForm(headers);
     boolean open = dispatcher.isOpen(verb, path);
-    requireLimits(request, verb, upload && !open);
+    requireLimits(request, verb, open, upload);
     Caller caller = identification.caller(verb, open, evidence(headers, request.remotePeer()));
     return inProgress.run(
         caller.user(),
@@ -170,7 +178,8 @@ final class RestHandler implements Handler {
         501, "Method '" + text + "' is not allowed: use GET, POST, PUT or DELETE");
   }
 
-  private static void requireLimits(ServerRequest request, Verb verb, boolean upload) {
+  private static void requireLimits(
+      ServerRequest request, Verb verb, boolean open, boolean upload) {
     ServerRequestHeaders headers = request.headers();
     if (headers.size() > RestServer.MAX_HEADERS) {
       throw new ApiException(400, "More than " + RestServer.MAX_HEADERS + " header lines");
@@ -182,7 +191,9 @@ final class RestHandler implements Handler {
     if (length > 0 && verb != Verb.POST && verb != Verb.PUT) {
       throw new ApiException(501, "Unexpected content for method '" + verb + "'");
     }
-    if (length > RestServer.MAX_BODY_BYTES && !upload) {
+    if (open
+        ? length > RestServer.MAX_OPEN_BODY_BYTES
+        : length > RestServer.MAX_BODY_BYTES && !upload) {
       discard(request);
       throw new ApiException(501, "for data too large");
     }

@@ -24,6 +24,9 @@ public final class RestServer implements AutoCloseable {
   static final int MAX_HEADER_BYTES = 8 * 1024;
   static final int MAX_BODY_BYTES = 512 * 1024;
 
+  /** Without a login. The largest, a WebAuthn login, has 20 KiB before percent-encoding. */
+  static final int MAX_OPEN_BODY_BYTES = 64 * 1024;
+
   /** How much of a body that is too large is read, so that the client sees the refusal. */
   static final int MAX_DISCARDED_BYTES = 16 * 1024 * 1024;
 

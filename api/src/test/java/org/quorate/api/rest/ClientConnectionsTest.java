@@ -46,4 +46,33 @@ class ClientConnectionsTest {
           .until(() -> node.client().get("/api2/json/access/domains").status() == 200);
     }
   }
+
+  @Test
+  void theAddressesOfAnIpv6NetworkCountTogether() {
+    ClientConnections connections = new ClientConnections();
+    for (int i = 0; i < RestServer.MAX_CONNECTIONS / 2; i++) {
+      assertThat(connections.admit(from("2001:db8:0:1::" + Integer.toHexString(i)))).isTrue();
+    }
+    assertThat(connections.admit(from("2001:db8:0:1:ffff::1"))).isFalse();
+    assertThat(connections.admit(from("2001:db8:0:2::1"))).isTrue();
+  }
+
+  /** An unconnected socket that names a peer. */
+  private static Socket from(String address) {
+    return new Socket() {
+      @Override
+      public InetAddress getInetAddress() {
+        return InetAddress.ofLiteral(address);
+      }
+    };
+  }
+
+  @Test
+  void addressesInTheNodesOwnNetworksCountAlone() {
+    ClientNetworks networks =
+        new ClientNetworks(() -> List.of(InetAddress.ofLiteral("2001:db8::1")));
+    assertThat(List.of("2001:db8::2", "2001:db8::3", "::1", "::2", "192.0.2.1", "192.0.2.2"))
+        .map(address -> networks.client(InetAddress.ofLiteral(address)))
+        .doesNotHaveDuplicates();
+  }
 }

@@ -204,4 +204,26 @@ class UserLimitsTest {
     assertThat(form.loggedIn(node).send("POST", API + "/access/groups", body).body())
         .contains("512 KiB");
   }
+
+  @Test
+  void aBodyWithoutALoginIsSmall() {
+    String large = "a=" + "x".repeat(65 << 10);
+    assertThat(node.client().send("POST", API + "/access/ticket", large).body())
+        .contains("too large");
+    assertThat(accounts.session("anna@pve").send("POST", TOKENS + "t1", large).status())
+        .isEqualTo(400);
+
+    // The longest values that a login takes, with every character percent-encoded.
+    RawHttps.Reply longest =
+        accounts.login("anna@pve", "%".repeat(4096), "tfa-challenge", "%".repeat(16_384));
+    assertThat(longest.status()).isEqualTo(401);
+  }
+
+  @Test
+  void aNestedJsonValueIsRefusedBeforeTheRestIsRead() {
+    RawHttps json = node.client().with("Content-Type", "application/json");
+    for (String body : List.of("{\"a\":[[ never read", "{\"a\":{ never read")) {
+      assertThat(json.send("POST", API + "/access/ticket", body).body()).contains("nested value");
+    }
+  }
 }
