@@ -29,6 +29,9 @@ public final class ClusterFileView {
           "corosync\\.conf|quorate\\.cfg|ha/manager_status"
               + "|ha/(resources|rules|groups|quorate-(order|probes|sites))\\.cfg");
 
+  /** Those of {@link #PLAIN} that hold probe URLs. */
+  private static final Pattern PROBES = Pattern.compile("ha/quorate-(order|probes)\\.cfg");
+
   /** Files of which Sys.Audit on / shows only a part. */
   private static final Pattern PARTLY_SHOWN =
       Pattern.compile(
@@ -74,6 +77,9 @@ public final class ClusterFileView {
     }
     if (isGuest(path)) {
       return Optional.of(text -> GuestView.text(call, text));
+    }
+    if (PROBES.matcher(path).matches() && !call.isRoot()) {
+      return Optional.of(text -> ProbeView.text(call, withoutComments(text)));
     }
     if (PLAIN.matcher(path).matches()) {
       return Optional.of(text -> call.isRoot() ? text : withoutComments(text));

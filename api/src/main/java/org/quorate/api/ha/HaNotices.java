@@ -7,6 +7,7 @@ import java.util.Map;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.order.StartWait;
 import org.quorate.ha.probe.ShownHealth;
+import org.quorate.ha.readiness.ProbeUrls;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -43,7 +44,7 @@ final class HaNotices {
     row.put("sid", sid.toString());
     row.put("rule", wait.rule());
     row.put("after", wait.after().stream().map(ServiceId::toString).toList());
-    row.put("ready", wait.ready().text());
+    row.put("ready", wait.ready().shown());
     row.put("since", wait.sinceMs() / 1000);
     wait.untilMs().ifPresent(untilMs -> row.put("until", untilMs / 1000));
     return row;
@@ -64,7 +65,7 @@ final class HaNotices {
     row.put("state", guest.state());
     row.put("healthy", guest.isHealthy() ? 1 : 0);
     row.put("strikes", guest.strikes());
-    row.put("check", guest.check());
+    row.put("check", ProbeUrls.maskedSentence(guest.check()));
     row.put("since", guest.sinceSeconds());
     row.put("next-look", guest.dueSeconds());
     if (!guest.reason().isEmpty()) {

@@ -31,15 +31,14 @@ public final class HaProbeMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     return List.of(
-        HaMethod.read(
-            PROBES, "The guests' health probes.", Parameters.none(), call -> probes.list()),
+        HaMethod.read(PROBES, "The guests' health probes.", Parameters.none(), probes::list),
         HaMethod.write(
             Verb.POST, PROBES, "Watch over a guest by a probe.", creation(), this::create),
         HaMethod.read(
             PROBE,
             "One guest's health probe.",
             Parameters.none(),
-            call -> probes.one(ServiceId.parse(call.path("sid")))),
+            call -> probes.one(call, ServiceId.parse(call.path("sid")))),
         HaMethod.write(Verb.PUT, PROBE, "Change a guest's probe.", update(), this::change),
         HaMethod.write(
             Verb.DELETE, PROBE, "Watch a guest no more.", Parameters.none(), this::remove));

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.api.ApiException;
+import org.quorate.api.Call;
 import org.quorate.api.TextDigest;
+import org.quorate.api.disclosure.ProbeView;
 import org.quorate.api.overview.ClusterView;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.files.HealthJson;
@@ -30,23 +32,23 @@ final class HaProbes {
     this.cluster = cluster;
   }
 
-  List<Map<String, Object>> list() throws IOException {
+  List<Map<String, Object>> list(Call call) throws IOException {
     ProbesFile file = resources.files().probes();
     Map<ServiceId, Seen> seen = seen(cluster);
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Section section : file.sections()) {
-      rows.add(row(section, file, seen));
+      rows.add(row(call, section, file, seen));
     }
     return rows;
   }
 
-  Map<String, Object> one(ServiceId sid) throws IOException {
+  Map<String, Object> one(Call call, ServiceId sid) throws IOException {
     ProbesFile file = resources.files().probes();
-    return row(find(file, sid), file, seen(cluster));
+    return row(call, find(file, sid), file, seen(cluster));
   }
 
   private static Map<String, Object> row(
-      Section section, ProbesFile file, Map<ServiceId, Seen> seen) {
+      Call call, Section section, ProbesFile file, Map<ServiceId, Seen> seen) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("sid", section.id());
     row.put("type", section.type());
@@ -54,7 +56,11 @@ final class HaProbes {
         .properties()
         .forEach(
             (key, value) ->
-                row.put(key, value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : value));
+                row.put(
+                    key,
+                    value.matches("[0-9]{1,9}")
+                        ? Integer.valueOf(value)
+                        : ProbeView.text(call, value)));
     file.problem(section.id()).ifPresent(problem -> row.put("problem", problem));
     for (Map.Entry<ServiceId, Seen> entry : seen.entrySet()) {
       if (entry.getKey().toString().equals(section.id())) {

@@ -14,6 +14,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.ProbeView;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.readiness.Probe;
@@ -38,7 +39,7 @@ public final class HaStartOrderMethods implements MethodSet {
             ORDER,
             "The start order, and why some of it has no effect.",
             Parameters.none(),
-            call -> list()),
+            this::list),
         HaMethod.write(
             Verb.POST,
             ORDER,
@@ -66,7 +67,7 @@ public final class HaStartOrderMethods implements MethodSet {
             this::remove));
   }
 
-  private List<Map<String, Object>> list() throws IOException {
+  private List<Map<String, Object>> list(Call call) throws IOException {
     OrderFile file = file();
     List<Map<String, Object>> rows = new ArrayList<>();
     for (OrderRule rule : file.all()) {
@@ -74,7 +75,7 @@ public final class HaStartOrderMethods implements MethodSet {
       row.put("rule", rule.id());
       row.put("resources", text(rule.resources()));
       row.put("after", text(rule.after()));
-      row.put("ready", rule.ready().text());
+      row.put("ready", ProbeView.text(call, rule.ready().text()));
       row.put("timeout", rule.timeoutSeconds());
       if (!file.rules().contains(rule)) {
         row.put("problem", rule.disabled() ? "disabled" : problems(file));

@@ -86,7 +86,7 @@ final class HealthLooks {
       }
       return silent(check, no);
     } catch (UnknownHostException nameless) {
-      LOG.warn("{}: {} has no address", check.service(), check.probe().text());
+      LOG.warn("{}: {} has no address", check.service(), check.probe().shown());
       failed(check, "its host has no address");
       return Answer.UNKNOWN;
     } catch (IOException broken) {
@@ -103,7 +103,7 @@ final class HealthLooks {
   }
 
   private Answer silent(HealthCheck check, IOException why) {
-    LOG.info("{}: {} did not answer: {}", check.service(), check.probe().text(), why.getMessage());
+    LOG.info("{}: {} did not answer: {}", check.service(), check.probe().shown(), why.getMessage());
     failed(check, String.valueOf(why.getMessage()));
     return Answer.SILENT;
   }

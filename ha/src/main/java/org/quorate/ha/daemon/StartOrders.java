@@ -195,7 +195,7 @@ final class StartOrders {
               () -> {
                 try {
                   if (readiness.answers(look.service(), look.probe())) {
-                    LOG.info("{} is ready: {}", look.service(), look.probe().text());
+                    LOG.info("{} is ready: {}", look.service(), look.probe().shown());
                     answered.add(look);
                     wake.run();
                   }

@@ -52,7 +52,7 @@ final class OrderSentences {
   private static String how(OrderRule rule) {
     String most =
         rule.timeoutSeconds() == 0 ? "" : ", after " + rule.timeoutSeconds() + " s in any case";
-    return " (" + rule.ready().text() + most + ")";
+    return " (" + rule.ready().shown() + most + ")";
   }
 
   private static String names(SortedSet<ServiceId> services) {

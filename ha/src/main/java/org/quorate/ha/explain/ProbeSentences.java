@@ -25,7 +25,7 @@ public final class ProbeSentences {
     HealthCheck check = facts.check();
     List<String> sentences = new ArrayList<>();
     sentences.add(
-        check.probe().text() + ": " + facts.seen().map(ShownHealth::state).orElse(away(check)));
+        check.probe().shown() + ": " + facts.seen().map(ShownHealth::state).orElse(away(check)));
     facts.seen().ifPresent(seen -> looks(sentences, check, seen, nowSeconds));
     if (facts.actions() > 0) {
       sentences.add(

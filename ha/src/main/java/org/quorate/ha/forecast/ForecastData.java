@@ -66,7 +66,7 @@ public final class ForecastData {
         .probe()
         .ifPresent(
             probe -> {
-              row.put("probe", probe.probe().text());
+              row.put("probe", probe.probe().shown());
               long countsMs = restart.runsMs() + probe.graceSeconds() * 1000L;
               row.put("probe-counts-seconds", seconds(countsMs));
             });

@@ -55,8 +55,8 @@ public record StartWait(
     return switch (ready) {
       case Probe.Agent ignored -> "guest agent ping";
       case Probe.Delay(int seconds) -> seconds == 0 ? "it runs" : "it runs for " + seconds + " s";
-      case Probe.Tcp ignored -> ready.text();
-      case Probe.Http ignored -> ready.text();
+      case Probe.Tcp ignored -> ready.shown();
+      case Probe.Http ignored -> ready.shown();
     };
   }
 

@@ -226,7 +226,7 @@ public final class Health {
   private void remedy(HealthCheck check, GuestHealth guest, Remedy remedy) {
     ServiceId sid = check.service();
     String reason =
-        "%s did not answer %d times in a row".formatted(check.probe().text(), guest.strikes());
+        "%s did not answer %d times in a row".formatted(check.probe().shown(), guest.strikes());
     HealthState state =
         switch (remedy) {
           case RESTART -> HealthState.RESTART;

@@ -1,6 +1,7 @@
 package org.quorate.ha.probe;
 
 import java.util.Optional;
+import org.quorate.ha.readiness.ProbeUrls;
 import org.quorate.model.ServiceId;
 
 /**
@@ -27,10 +28,14 @@ public record ShownHealth(
   /** Longer reasons are cut: a status value holds all guests of a node. */
   private static final int WHY_MAX = 200;
 
+  public ShownHealth {
+    reason = ProbeUrls.maskedSentence(reason); // Earlier releases publish the whole URL.
+  }
+
   /** A look without an answer. */
   public record Failure(long wallSeconds, String why) {
     public Failure {
-      why = why.replaceAll("[\\p{Cntrl}\\s]+", " ").strip();
+      why = ProbeUrls.maskedSentence(why).replaceAll("[\\p{Cntrl}\\s]+", " ").strip();
       why = why.length() <= WHY_MAX ? why : why.substring(0, WHY_MAX) + " …";
     }
   }

@@ -43,6 +43,11 @@ public sealed interface Probe {
     public String text() {
       return address.toString();
     }
+
+    @Override
+    public String toString() {
+      return shown();
+    }
   }
 
   /** Time is all that is known. */
@@ -55,6 +60,11 @@ public sealed interface Probe {
 
   /** As it stands in the file. */
   String text();
+
+  /** For logs and messages: without the user info and the query of a URL. */
+  default String shown() {
+    return ProbeUrls.maskedSentence(text());
+  }
 
   /**
    * Reads it.
@@ -90,7 +100,7 @@ public sealed interface Probe {
   private static InvalidInput refused(String text) {
     return new InvalidInput(
         "'%s' is no probe: give agent, tcp:HOST:PORT, http://HOST[:PORT]/PATH or delay:SECONDS (up to %d)"
-            .formatted(Quoted.of(text), DELAY_MAX_SECONDS));
+            .formatted(Quoted.of(ProbeUrls.maskedLines(text)), DELAY_MAX_SECONDS));
   }
 
   /** How a probe is written. */

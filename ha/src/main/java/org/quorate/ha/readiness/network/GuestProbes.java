@@ -64,7 +64,7 @@ public final class GuestProbes implements Readiness, AutoCloseable {
     try {
       return look(guest, probe, LIMIT);
     } catch (IOException no) {
-      LOG.debug("{} {}: {}", guest, probe.text(), no.getMessage());
+      LOG.debug("{} {}: {}", guest, probe.shown(), no.getMessage());
       return false;
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
