@@ -2,6 +2,7 @@ package org.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.quorate.api.access.FactorMethods;
 import org.quorate.api.access.GroupMethods;
 import org.quorate.api.access.LoginLog;
 import org.quorate.api.access.PasswordCheck;
+import org.quorate.api.access.PasswordConfirmation;
 import org.quorate.api.access.PveRealm;
 import org.quorate.api.access.Realms;
 import org.quorate.api.access.RoleMethods;
@@ -65,11 +67,12 @@ class PveumTest {
     Realms realms = new Realms(nobody, pve, new DirectoryRealm(new RealmFile(users)));
     Welcome welcome = new Welcome(sessions, users, java.util.Optional::empty);
     SecondFactors factors = new SecondFactors(users, InstantSource.system());
+    PasswordConfirmation confirmation = new PasswordConfirmation(realms, silent, Duration.ZERO);
     return Stream.of(
-            new AccessMethods(sessions, realms, pve, users, factors, silent, welcome),
+            new AccessMethods(sessions, realms, pve, users, factors, silent, welcome, confirmation),
             new DomainMethods(users, new RealmFile(users)),
             new SyncMethods(new RealmFile(users), users),
-            new FactorMethods(users, factors, realms),
+            new FactorMethods(users, factors, confirmation),
             new UserMethods(users, pve),
             new TokenMethods(users, tokens),
             new GroupMethods(users),

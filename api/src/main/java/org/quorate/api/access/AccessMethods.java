@@ -63,6 +63,7 @@ public final class AccessMethods implements MethodSet {
   private final SecondFactors factors;
   private final LoginLog log;
   private final Welcome welcome;
+  private final PasswordConfirmation confirmation;
 
   /**
    * @param log takes every login
@@ -74,7 +75,8 @@ public final class AccessMethods implements MethodSet {
       UserFiles users,
       SecondFactors factors,
       LoginLog log,
-      Welcome welcome) {
+      Welcome welcome,
+      PasswordConfirmation confirmation) {
     this.sessions = sessions;
     this.realms = realms;
     this.pve = pve;
@@ -82,6 +84,7 @@ public final class AccessMethods implements MethodSet {
     this.factors = factors;
     this.log = log;
     this.welcome = welcome;
+    this.confirmation = confirmation;
   }
 
   @Override
@@ -130,11 +133,8 @@ public final class AccessMethods implements MethodSet {
             this::changePassword));
   }
 
-  /** Who is not root@pam proves again who he is: a session may have been left open. */
-  private @Nullable Object changePassword(Call call) {
+  private @Nullable Object changePassword(Call call) throws InterruptedException {
     UserId user = Custody.user(call.string("userid"));
-    UserId caller = call.user();
-
     UserFile file = users.file();
 
     var unused = Custody.known(file, user);
@@ -142,12 +142,7 @@ public final class AccessMethods implements MethodSet {
       throw ApiException.parameter(
           "userid", "users of the realm pam have the host's password: change it with 'passwd'");
     }
-    if (!caller.equals(UserId.ROOT)) {
-      String own = call.optional("confirmation-password").orElse("");
-      if (realms.wrong(caller, own, call.client()) != null) {
-        throw ApiException.parameter("confirmation-password", "this is not your own password");
-      }
-    }
+    confirmation.require(call, "confirmation-password");
     pve.set(user.name(), call.string("password"));
     return null;
   }
@@ -214,7 +209,10 @@ public final class AccessMethods implements MethodSet {
     }
     boolean required = new RealmFile(users).requiresSecondFactor(user.realm());
     return switch (FactorRequirement.of(users, user, required)) {
-      case FactorRequirement.None() -> new Answer.In();
+      case FactorRequirement.None() -> {
+        factors.recordEarlierOverride(user);
+        yield new Answer.In();
+      }
       // Also at a renewal, or a session from before the requirement would never end.
       case FactorRequirement.Unsatisfiable(String reason) -> new Answer.Refused(reason);
       case FactorRequirement.OneOf(List<Factor> own) ->

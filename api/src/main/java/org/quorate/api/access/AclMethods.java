@@ -14,7 +14,6 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.files.FileReserve;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.users.AccessPath;
 import org.quorate.api.access.users.Decision;
@@ -73,7 +72,10 @@ public final class AclMethods implements MethodSet {
   private Object list(Call call) {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (UserEntry.Acl acl : users.file().all(UserEntry.Acl.class)) {
-
+      // The table filters the rows too, but only after all of them were built.
+      if (!AclRights.mayChange(call, acl.path())) {
+        continue;
+      }
       for (String holder : acl.holders()) {
         for (String role : acl.roles()) {
           Map<String, Object> row = new LinkedHashMap<>();
@@ -116,9 +118,7 @@ public final class AclMethods implements MethodSet {
             return file.revoke(acl);
           }
           UserFile granted = file.grant(acl);
-          if (!call.may("/access", "Permissions.Modify")) {
-            FileReserve.require(UserFile.PATH, file.text(), granted.text());
-          }
+          AclLimits.require(call, path, file, granted);
           return granted;
         });
     return null;

@@ -41,7 +41,7 @@ record AclRights(UserFiles users) {
         this::requireChange);
   }
 
-  private static boolean mayChange(Call call, String path) {
+  static boolean mayChange(Call call, String path) {
     return call.may(path, MODIFY)
         || (path.matches("/vms/[0-9]+") && call.may(path, "VM.Allocate"))
         || (path.matches("/storage/[^/]+") && call.may(path, "Datastore.Allocate"))

@@ -38,13 +38,13 @@ public final class FactorMethods implements MethodSet {
 
   private final UserFiles users;
   private final SecondFactors factors;
-  private final Realms realms;
+  private final PasswordConfirmation confirmation;
   private final UserRights rights;
 
-  public FactorMethods(UserFiles users, SecondFactors factors, Realms realms) {
+  public FactorMethods(UserFiles users, SecondFactors factors, PasswordConfirmation confirmation) {
     this.users = users;
     this.factors = factors;
-    this.realms = realms;
+    this.confirmation = confirmation;
     this.rights = new UserRights(users);
   }
 
@@ -177,19 +177,14 @@ public final class FactorMethods implements MethodSet {
   }
 
   /** The path's user, after the caller has confirmed the password. */
-  private UserId changed(Call call) {
+  private UserId changed(Call call) throws InterruptedException {
     UserId user = Custody.user(call.path("userid"));
-    UserId caller = call.user();
-
     var unused = Custody.known(users.file(), user);
-    if (!caller.equals(UserId.ROOT)
-        && realms.wrong(caller, call.optional("password").orElse(""), call.client()) != null) {
-      throw ApiException.parameter("password", "this is not your own password");
-    }
+    confirmation.require(call, "password");
     return user;
   }
 
-  private Object add(Call call) {
+  private Object add(Call call) throws InterruptedException {
     UserId user = changed(call);
     if (call.string("type").equals("recovery")) {
       List<String> codes = factors.newCodes(user);
@@ -246,7 +241,7 @@ public final class FactorMethods implements MethodSet {
     return Map.of("id", fresh.id());
   }
 
-  private @Nullable Object change(Call call) {
+  private @Nullable Object change(Call call) throws InterruptedException {
     UserId user = changed(call);
     factors.edit(
         user,
@@ -266,7 +261,7 @@ public final class FactorMethods implements MethodSet {
     return null;
   }
 
-  private @Nullable Object delete(Call call) {
+  private @Nullable Object delete(Call call) throws InterruptedException {
     UserId user = changed(call);
     factors.edit(
         user,

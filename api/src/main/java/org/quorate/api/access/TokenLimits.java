@@ -2,9 +2,9 @@ package org.quorate.api.access;
 
 import java.util.List;
 import org.quorate.api.ApiException;
-import org.quorate.api.access.files.FileReserve;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
+import org.quorate.api.reserve.FileReserve;
 import org.quorate.model.UserId;
 
 /** How much of user.cfg one user's API tokens may take. Any user may create tokens. */
@@ -41,7 +41,6 @@ final class TokenLimits {
           "the API tokens of user '%s' would exceed the limit of %d KiB: shorten their comments"
               .formatted(owner, MAX_KIB));
     }
-    FileReserve.require(UserFile.PATH, before.text(), after.text());
     return after;
   }
 

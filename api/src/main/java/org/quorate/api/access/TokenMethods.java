@@ -12,6 +12,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.access.files.SecretFile;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
@@ -131,6 +132,8 @@ public final class TokenMethods implements MethodSet {
   private Object create(Call call) {
     UserId id = Custody.user(call.path("userid")).withToken(name(call));
     UserEntry.Token fresh = changed(call, new UserEntry.Token(id, 0, true, ""));
+    users.requireRoom(SecretFile.TOKENS);
+    users.requireRoom(SecretFile.TOKEN_HASHES);
     users.edit(
         file -> {
           UserId owner = owner(call, file);

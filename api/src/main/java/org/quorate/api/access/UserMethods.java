@@ -14,6 +14,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.directory.RealmFile;
 import org.quorate.api.access.factors.SecondFactors;
+import org.quorate.api.access.files.SecretFile;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.removal.RemovedUsers;
 import org.quorate.api.access.users.UserEntry;
@@ -157,6 +158,9 @@ public final class UserMethods implements MethodSet {
     }
     if (!kept && call.optional("password").isPresent()) {
       throw ApiException.parameter("password", "only the realm pve keeps passwords here");
+    }
+    if (call.optional("password").isPresent()) {
+      users.requireRoom(SecretFile.PASSWORDS);
     }
     users.edit(
         file -> {

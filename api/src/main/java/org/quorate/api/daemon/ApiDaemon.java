@@ -29,6 +29,7 @@ import org.quorate.api.access.DomainMethods;
 import org.quorate.api.access.FactorMethods;
 import org.quorate.api.access.GroupMethods;
 import org.quorate.api.access.LoginLog;
+import org.quorate.api.access.PasswordConfirmation;
 import org.quorate.api.access.PveRealm;
 import org.quorate.api.access.Realms;
 import org.quorate.api.access.RoleMethods;
@@ -136,6 +137,8 @@ import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
 import org.quorate.api.replication.ReplicationJobs;
 import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.api.reserve.Reserves;
+import org.quorate.api.rest.RestServer;
 import org.quorate.api.rrd.files.ExportMethods;
 import org.quorate.api.rrd.files.FigureHistory;
 import org.quorate.api.rrd.files.GuestFigures;
@@ -316,8 +319,11 @@ public final class ApiDaemon implements AutoCloseable {
     LoginLog logins = new SyslogLogins(line -> clusterLog(clusterFs, SYSLOG_INFO, line));
     methods.add(new OpenIdMethods(realmFile, users, sessions, welcome, logins));
     SecondFactors factors = new SecondFactors(users, clock);
-    methods.add(new AccessMethods(sessions, realms, pve, users, factors, logins, welcome));
-    methods.add(new FactorMethods(users, factors, realms));
+    PasswordConfirmation confirmation =
+        new PasswordConfirmation(realms, logins, RestServer.Listen.REFUSAL_DELAY);
+    methods.add(
+        new AccessMethods(sessions, realms, pve, users, factors, logins, welcome, confirmation));
+    methods.add(new FactorMethods(users, factors, confirmation));
     methods.add(new UserMethods(users, pve));
     methods.add(new TokenMethods(users, tokens));
     methods.add(new GroupMethods(users));
@@ -466,7 +472,7 @@ public final class ApiDaemon implements AutoCloseable {
     BootStart bootStart =
         new BootStart(
             nodeGuests, settings.run().resolve("quorate"), guestSettings.locks(), nodeConfig);
-    table = new MethodTable(methods, users);
+    table = new MethodTable(new Reserves(tree).applyTo(methods), users);
     dispatcher = new Dispatcher(settings.node(), table, tasks, https, clusterFs::onBehalf);
 
     publisher =

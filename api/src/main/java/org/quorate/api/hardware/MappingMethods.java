@@ -23,6 +23,7 @@ import org.quorate.api.TextDigest;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.removal.RemovedObjects;
+import org.quorate.api.reserve.FileReserve;
 import org.quorate.guest.config.MappingFile;
 import org.quorate.guest.config.MappingFile.Entry;
 import org.quorate.ha.files.Tree;
@@ -224,7 +225,8 @@ public final class MappingMethods implements MethodSet {
           String before = text(kind);
           TextDigest.require(seen, before);
           tree.directories("mapping");
-          tree.write(path(kind), change.apply(MappingFile.parse(before)).text());
+          FileReserve.write(
+              tree, path(kind), before, change.apply(MappingFile.parse(before)).text());
         });
   }
 

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.quorate.api.FileLock;
 import org.quorate.api.TextDigest;
+import org.quorate.api.reserve.FileReserve;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.config.SectionConfig;
 
@@ -59,7 +60,7 @@ public final class SectionFile {
             if (directory > 0) {
               tree.directories(path.substring(0, directory));
             }
-            tree.write(path, after);
+            FileReserve.write(tree, path, before, after);
           }
         });
   }

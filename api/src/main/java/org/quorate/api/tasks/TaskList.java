@@ -20,6 +20,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.OnBehalf;
 import org.quorate.api.TaskBody;
 import org.quorate.api.Tasks;
+import org.quorate.api.reserve.FileReserve;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
@@ -95,7 +96,7 @@ public final class TaskList implements Tasks {
           Thread.ofPlatform()
               .daemon()
               .name(upid.toString())
-              .unstarted(() -> onBehalf.run(user, () -> run(task, body)));
+              .unstarted(FileReserve.inherited(() -> onBehalf.run(user, () -> run(task, body))));
       running.put(upid, new Entry(task, thread));
       saveActive();
       thread.start();

@@ -23,11 +23,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.AnyCalls;
+import org.quorate.api.Caller;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
+import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.UserId;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.testing.Seeds;
 
@@ -85,6 +88,33 @@ class ApiDaemonTest {
       assertThat(daemon.port()).isEmpty();
     }
     assertThat(directory.resolve("state/rrd/node")).exists();
+  }
+
+  @Test
+  void theDaemonKeepsTheReserveOfSharedFiles() throws IOException {
+    Files.writeString(etcPve.resolve("user.cfg"), "#" + "x".repeat(970 << 10) + "\n");
+    try (ApiDaemon daemon = new ApiDaemon(settings(0))) {
+      MethodSet methods =
+          () ->
+              daemon.methods().stream()
+                  .filter(one -> one.path().equals("/nodes/{node}/qemu"))
+                  .toList();
+      MethodTable table =
+          new MethodTable(
+              List.of(methods), user -> Optional.of((path, privilege) -> !path.equals("/access")));
+      Caller anna = new Caller(UserId.parse("anna@pve"), "127.0.0.1", null, null, false);
+
+      assertThatThrownBy(
+              () ->
+                  table.answer(
+                      table.find(Verb.POST, "/nodes/node1/qemu"),
+                      anna,
+                      Map.of("vmid", "100", "pool", "shop"),
+                      (type, id, user, body) -> {
+                        throw new AssertionError("a task was started");
+                      }))
+          .hasMessageContaining("user.cfg would exceed 960 KiB");
+    }
   }
 
   /** Whatever a method does: it hears only callers who may, and only what its schema allows. */

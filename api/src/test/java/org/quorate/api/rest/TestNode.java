@@ -24,6 +24,7 @@ import org.quorate.api.access.FactorMethods;
 import org.quorate.api.access.GroupMethods;
 import org.quorate.api.access.LoginLog;
 import org.quorate.api.access.PasswordCheck;
+import org.quorate.api.access.PasswordConfirmation;
 import org.quorate.api.access.PveRealm;
 import org.quorate.api.access.Realms;
 import org.quorate.api.access.RoleMethods;
@@ -46,6 +47,7 @@ import org.quorate.api.host.ShellMethods;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeTls;
 import org.quorate.api.qemu.ConsoleMethods;
+import org.quorate.api.reserve.Reserves;
 import org.quorate.api.sections.SectionFile;
 import org.quorate.api.tasks.TaskList;
 import org.quorate.api.tasks.TaskMethods;
@@ -103,7 +105,9 @@ public final class TestNode implements AutoCloseable {
     sets.add(new DomainMethods(users, realmFile));
     Welcome welcome = new Welcome(sessions, users, () -> Optional.of("demo"));
     SecondFactors factors = new SecondFactors(users, InstantSource.system());
-    sets.add(new AccessMethods(sessions, realms, pve, users, factors, new Log(), welcome));
+    PasswordConfirmation confirmation = new PasswordConfirmation(realms, new Log(), refusalDelay);
+    sets.add(
+        new AccessMethods(sessions, realms, pve, users, factors, new Log(), welcome, confirmation));
     sets.add(new OpenIdMethods(realmFile, users, sessions, welcome, new Log()));
     SyncMethods sync = new SyncMethods(realmFile, users);
     sets.add(sync);
@@ -113,7 +117,7 @@ public final class TestNode implements AutoCloseable {
             sync,
             () -> true,
             InstantSource.system()));
-    sets.add(new FactorMethods(users, factors, realms));
+    sets.add(new FactorMethods(users, factors, confirmation));
     sets.add(new UserMethods(users, pve));
     sets.add(new TokenMethods(users, apiTokens));
     sets.add(new GroupMethods(users));
@@ -126,7 +130,7 @@ public final class TestNode implements AutoCloseable {
             new Storages(etcPve.resolve("storage.cfg"), name));
     sets.add(new ConsoleMethods(none, consoles));
     sets.add(new ShellMethods(consoles));
-    table = new MethodTable(sets, users);
+    table = new MethodTable(new Reserves(new Tree(etcPve, Tree.LIMIT)).applyTo(sets), users);
     Dispatcher dispatcher = new Dispatcher(name, table, tasks, others, OnBehalf.NOBODY);
     server =
         RestServer.start(

@@ -34,7 +34,12 @@ public sealed interface FactorRequirement {
   static FactorRequirement of(UserFiles files, UserId user, boolean requiredByRealm) {
     try {
       List<Factor> own = SecondFactors.own(files).get(user.toString());
-      return own != null ? among(own, requiredByRealm) : ofProxmoxVe(files, user, requiredByRealm);
+      if (own == null
+          || (FactorOverrides.isOverride(own)
+              && new FactorOverrides(files).isOutdated(user.toString()))) {
+        return ofProxmoxVe(files, user, requiredByRealm);
+      }
+      return among(own, requiredByRealm);
     } catch (ApiException damaged) {
       // Refused like a wrong password, so that the answer does not confirm the password.
       return new Unsatisfiable(damaged.sentence().strip());

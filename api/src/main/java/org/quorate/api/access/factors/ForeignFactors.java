@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -27,11 +29,25 @@ final class ForeignFactors {
 
   private static final String APP = "otpauth://";
 
+  /** Writes an entry the same way, in whatever order its keys were. */
+  private static final JsonMapper SORTED =
+      JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
+
   private ForeignFactors() {}
 
   /** By user; empty when the file is damaged, so that nobody's factors are known. */
   static Optional<Map<String, List<Factor>>> read(String text) {
-    Map<String, List<Factor>> users = new TreeMap<>();
+    return byUser(text, ForeignFactors::ofUser);
+  }
+
+  /** As {@link #read}, with each user's entry as JSON; an entry without factors is empty. */
+  static Optional<Map<String, String>> entries(String text) {
+    return byUser(text, json -> ofUser(json).isEmpty() ? "" : SORTED.writeValueAsString(json));
+  }
+
+  private static <T> Optional<Map<String, T>> byUser(
+      String text, Function<@Nullable Object, T> reader) {
+    Map<String, T> users = new TreeMap<>();
     try {
       if (text.isBlank()) {
         return Optional.of(users);
@@ -40,7 +56,7 @@ final class ForeignFactors {
           || (top.containsKey("users") && !(top.get("users") instanceof Map))) {
         return Optional.empty();
       }
-      findUsers(top, users);
+      findUsers(top, reader, users);
       return Optional.of(users);
 
     } catch (JacksonException damaged) {
@@ -48,13 +64,14 @@ final class ForeignFactors {
     }
   }
 
-  private static void findUsers(Map<?, ?> map, Map<String, List<Factor>> users) {
+  private static <T> void findUsers(
+      Map<?, ?> map, Function<@Nullable Object, T> reader, Map<String, T> users) {
     map.forEach(
         (key, value) -> {
           if (isUser(String.valueOf(key))) {
-            users.put(String.valueOf(key), ofUser(value));
+            users.put(String.valueOf(key), reader.apply(value));
           } else if (value instanceof Map<?, ?> inner) {
-            findUsers(inner, users);
+            findUsers(inner, reader, users);
           }
         });
   }

@@ -21,11 +21,13 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.quorate.api.ApiException;
-import org.quorate.api.access.files.FileReserve;
 import org.quorate.api.access.files.UserFiles;
+import org.quorate.api.reserve.FileReserve;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
 import org.quorate.model.config.PropertyString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The second factors of all users, in a file that only root reads. Wrong codes are counted by each
@@ -53,6 +55,8 @@ public final class SecondFactors {
 
   private static final int CODES = 10;
   private static final int CODE_BYTES = 8;
+
+  private static final Logger LOG = LoggerFactory.getLogger(SecondFactors.class);
 
   /** What this node saw of one user's codes. */
   private static final class Attempts {
@@ -99,8 +103,24 @@ public final class SecondFactors {
   /** What Proxmox VE wrote of a user counts until his factors are changed here. */
   private static Map<String, List<Factor>> decided(UserFiles files) {
     Map<String, List<Factor>> all = foreign(files).orElseGet(TreeMap::new);
-    all.putAll(own(files));
+    FactorOverrides overrides = new FactorOverrides(files);
+    own(files)
+        .forEach(
+            (user, own) ->
+                all.put(user, inEffect(user, own, all.getOrDefault(user, List.of()), overrides)));
     return all;
+  }
+
+  /** A user's own list, and Proxmox VE's with it once an override is outdated. */
+  private static List<Factor> inEffect(
+      String user, List<Factor> own, List<Factor> foreign, FactorOverrides overrides) {
+    if (!FactorOverrides.isOverride(own) || !overrides.isOutdated(user)) {
+      return own;
+    }
+    List<Factor> both = new ArrayList<>(own);
+    both.removeIf(one -> foreign.stream().anyMatch(other -> other.id().equals(one.id())));
+    both.addAll(foreign);
+    return both;
   }
 
   /** The factors that were set or changed here. */
@@ -120,7 +140,7 @@ public final class SecondFactors {
     List<UserId> affected =
         users.stream().filter(user -> unknown || known.containsKey(user.toString())).toList();
     if (!affected.isEmpty()) {
-      edit(files, affected, factors -> List.of());
+      edit(files, affected, false, factors -> List.of());
     }
   }
 
@@ -130,36 +150,56 @@ public final class SecondFactors {
    * @throws ApiException when they would grow beyond their share of the file
    */
   public void edit(UserId user, UnaryOperator<List<Factor>> edit) {
-    edit(files, List.of(user), edit);
+    edit(files, List.of(user), true, edit);
   }
 
-  private static void edit(UserFiles files, List<UserId> users, UnaryOperator<List<Factor>> edit) {
+  /**
+   * @param withKeys whether an override also hides the users' present {@code keys}
+   */
+  private static void edit(
+      UserFiles files, List<UserId> users, boolean withKeys, UnaryOperator<List<Factor>> edit) {
+    // Read first: what is enrolled during the edit is not covered by its override.
+    FactorOverrides overrides = new FactorOverrides(files);
+    Map<String, List<Factor>> written = new HashMap<>();
     files.editText(
         PATH,
         text -> {
           Map<String, List<Factor>> all =
               FactorText.read(text.isEmpty() ? files.optionalText(PATH) : Optional.of(text));
           Optional<Map<String, List<Factor>>> foreign = foreign(files);
-          boolean selfService = false;
           for (UserId user : users) {
             String name = user.toString();
-            List<Factor> before =
-                all.getOrDefault(name, foreign.map(known -> known.get(name)).orElse(List.of()));
+            List<Factor> listed = foreign.map(known -> known.get(name)).orElse(List.of());
+            List<Factor> own = all.get(name);
+            List<Factor> before = own == null ? listed : inEffect(name, own, listed, overrides);
             List<Factor> after = edit.apply(new ArrayList<>(before));
             requireRoom(user, before, after);
-            selfService |= !after.isEmpty() && !user.equals(UserId.ROOT);
             all.put(name, after);
             // An empty list stays where it has to override Proxmox VE's file.
             if (after.isEmpty() && foreign.filter(known -> !known.containsKey(name)).isPresent()) {
               all.remove(name);
             }
           }
-          String changed = FactorText.write(all);
-          if (selfService) {
-            FileReserve.require(PATH, text, changed);
-          }
-          return changed;
+          written.putAll(all);
+          return FactorText.write(all);
         });
+    overrides.record(users, written, withKeys);
+  }
+
+  /**
+   * Records what an override of an earlier release hides, at its user's first login. Without quorum
+   * the login goes on, and a later one records it.
+   */
+  public void recordEarlierOverride(UserId user) {
+    try {
+      Map<String, List<Factor>> own = own(files);
+      if (own.containsKey(user.toString()) && !FactorOverrides.isRecorded(files, user)) {
+        new FactorOverrides(files).record(List.of(user), own, true);
+      }
+    } catch (ApiException notNow) {
+      LOG.warn(
+          "cannot record the removed second factors of user '{}': {}", user, notNow.sentence());
+    }
   }
 
   private static void requireRoom(UserId user, List<Factor> before, List<Factor> after) {

@@ -14,6 +14,7 @@ import org.quorate.api.Privileges;
 import org.quorate.api.access.users.Decision;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
+import org.quorate.api.reserve.FileReserve;
 import org.quorate.api.rights.VmidClaims;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.ha.files.Tree;
@@ -124,7 +125,7 @@ public final class UserFiles implements Privileges {
           UserFile before = UserFile.parse(tree.read(UserFile.PATH).orElse(""));
           String after = edit.apply(before).text();
           if (!after.equals(before.text())) {
-            tree.write(UserFile.PATH, after);
+            FileReserve.write(tree, UserFile.PATH, before.text(), after);
           }
         });
   }
@@ -136,6 +137,11 @@ public final class UserFiles implements Privileges {
     } catch (IOException unreadable) {
       throw unavailable(unreadable);
     }
+  }
+
+  /** Refuses early what {@link #keep} would refuse after user.cfg was changed. */
+  public void requireRoom(SecretFile file) {
+    FileReserve.requireRoom(file.path(), text(file));
   }
 
   /** Takes a token's secret away, however it is kept. */
@@ -156,7 +162,7 @@ public final class UserFiles implements Privileges {
           String after = file.with(before, name, secret);
           if (!after.equals(before)) {
             tree.directories("priv");
-            tree.write(file.path(), after);
+            FileReserve.write(tree, file.path(), before, after);
           }
         });
   }
@@ -196,7 +202,7 @@ public final class UserFiles implements Privileges {
             if (name > 0) {
               tree.directories(path.substring(0, name));
             }
-            tree.write(path, after);
+            FileReserve.write(tree, path, before, after);
           }
         });
   }

@@ -15,7 +15,6 @@ import org.quorate.api.access.LoginLog;
 import org.quorate.api.access.Sessions;
 import org.quorate.api.access.Welcome;
 import org.quorate.api.access.directory.RealmFile;
-import org.quorate.api.access.files.FileReserve;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
@@ -132,12 +131,7 @@ public final class OpenIdMethods implements MethodSet {
       throw refused(
           call, user.toString(), "an OpenID login cannot meet the option 'tfa' of domains.cfg");
     }
-    users.edit(
-        file -> {
-          UserFile changed = known(file, user, realm, claims);
-          FileReserve.require(UserFile.PATH, file.text(), changed.text());
-          return changed;
-        });
+    users.edit(file -> known(file, user, realm, claims));
 
     log.success("successful auth for user '" + user + "'");
     return welcome.reply(user);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +24,14 @@ import org.quorate.api.Verb;
 import org.quorate.api.access.AclMethods;
 import org.quorate.api.access.FactorMethods;
 import org.quorate.api.access.GroupMethods;
+import org.quorate.api.access.PasswordConfirmation;
 import org.quorate.api.access.PveRealm;
 import org.quorate.api.access.Realms;
 import org.quorate.api.access.RoleMethods;
 import org.quorate.api.access.UserMethods;
 import org.quorate.api.access.factors.SecondFactors;
 import org.quorate.api.access.files.UserFiles;
+import org.quorate.api.access.syslog.SyslogLogins;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
@@ -93,7 +96,10 @@ class ManyUsersTest {
                   new FactorMethods(
                       users,
                       new SecondFactors(users, InstantSource.system()),
-                      new Realms(pve, pve, new DirectoryRealm(new RealmFile(users)))),
+                      new PasswordConfirmation(
+                          new Realms(pve, pve, new DirectoryRealm(new RealmFile(users))),
+                          new SyslogLogins(line -> {}),
+                          Duration.ZERO)),
                   new GroupMethods(users),
                   new RoleMethods(users),
                   new AclMethods(users)),

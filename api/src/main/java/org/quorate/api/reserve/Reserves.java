@@ -1,0 +1,66 @@
+package org.quorate.api.reserve;
+
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Verb;
+import org.quorate.api.reserve.statvfs.Space;
+import org.quorate.ha.files.Tree;
+
+/** Applies {@link FileReserve} and {@link TreeReserve} to every method that changes something. */
+public final class Reserves {
+  private static final String POOLS_FILE = "user.cfg";
+
+  /** Reads the free space of /etc/pve. */
+  @FunctionalInterface
+  interface Meter {
+    Space read() throws IOException;
+  }
+
+  private final Tree tree;
+  private final Meter meter;
+
+  public Reserves(Tree tree) {
+    this(tree, () -> Space.of(tree.root()));
+  }
+
+  Reserves(Tree tree, Meter meter) {
+    this.tree = tree;
+    this.meter = meter;
+  }
+
+  /** The same methods, for the method table. */
+  public List<MethodSet> applyTo(List<? extends MethodSet> sets) {
+    return sets.stream()
+        .<MethodSet>map(set -> () -> set.methods().stream().map(this::limited).toList())
+        .toList();
+  }
+
+  private Method limited(Method method) {
+    if (method.verb() == Verb.GET) {
+      return method;
+    }
+    return new Method(
+        method.verb(),
+        method.path(),
+        method.description(),
+        method.parameters(),
+        method.permission(),
+        method.target(),
+        call -> FileReserve.answer(method.verb(), same -> answer(method, same), call));
+  }
+
+  private @Nullable Object answer(Method method, Call call) throws Exception {
+    if (TreeReserve.applies(method, call)) {
+      TreeReserve.require(meter.read());
+      // A new guest joins its pool last, when a refusal would leave it without an owner.
+      if (call.optional("pool").isPresent()) {
+        FileReserve.requireRoom(POOLS_FILE, tree.read(POOLS_FILE).orElse(""));
+      }
+    }
+    return method.handler().answer(call);
+  }
+}
