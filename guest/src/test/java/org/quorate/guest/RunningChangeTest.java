@@ -183,6 +183,38 @@ class RunningChangeTest {
   }
 
   @Test
+  void aCardThatIsPluggedInDisconnectedHasItsLinkDown() throws Exception {
+    ask("stop", Map.of()); // the firmware must not use the PCI ports meanwhile
+    set("net1", "virtio,link_down=1");
+    assertThat(guests.config(VM).pending().isEmpty()).as("%s", told).isTrue();
+    set("net2", "virtio");
+    assertThat(isLinkUp("net1", 0xe000)).isFalse();
+    assertThat(isLinkUp("net2", 0xe100)).isTrue();
+  }
+
+  /**
+   * QMP does not tell the link state, so this reads it as a driver would: it maps the card's legacy
+   * I/O ports, where {@code status} follows 20 common bytes and the MAC address (virtio 1.1,
+   * 5.1.4).
+   */
+  private boolean isLinkUp(String card, int port) throws Exception {
+    int function =
+        ask("qom-get", Map.of("path", "/machine/peripheral/" + card, "property", "addr")).asInt();
+    long config = 0x80000000L | (function << 8);
+    monitor("o /w 0xcf8 " + (config | 0x10)); // BAR 0
+    monitor("o /w 0xcfc " + port);
+    monitor("o /w 0xcf8 " + (config | 0x04)); // command register: enable I/O
+    monitor("o /h 0xcfc 1");
+    String status = monitor("i /h " + (port + 26)).strip();
+    assertThat(status).matches(".* = 0x000[01]");
+    return status.endsWith("1");
+  }
+
+  private String monitor(String line) throws Exception {
+    return ask("human-monitor-command", Map.of("command-line", line)).asString("");
+  }
+
+  @Test
   void speedLinkAndBootOrderChangeAtOnce() throws Exception {
     String disk = guests.config(VM).get("virtio0").orElseThrow();
     set("virtio0", disk + ",mbps=2,iops_rd=50");

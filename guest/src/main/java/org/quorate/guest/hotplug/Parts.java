@@ -67,6 +67,8 @@ public record Parts(List<Part> gone, List<Part> fresh) {
         parts.add(new Part(option.kind, word.replaceFirst(",bootindex=[0-9]+", "")));
       }
     }
+    // A card with link_down makes QEMU start paused, which does not matter to one that runs.
+    parts.removeIf(part -> part.kind.equals("S"));
     return parts;
   }
 
