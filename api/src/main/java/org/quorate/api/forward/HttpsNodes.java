@@ -51,7 +51,7 @@ public final class HttpsNodes implements OtherNodes {
   static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
   /** A large image over a slow line; who sends it may stop at any time. */
-  private static final Duration UPLOAD_TIMEOUT = Duration.ofHours(12);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofHours(12);
 
   private static final int CONNECT_FAILED = 595;
   private static final int ANSWER_FAILED = 596;
@@ -178,6 +178,16 @@ public final class HttpsNodes implements OtherNodes {
         : URLEncoder.encode(ticket, StandardCharsets.UTF_8);
   }
 
+  /** How long to wait for the answer. A PUT with {@code import-from} answers after its copy. */
+  static Duration timeout(Request request) {
+    boolean imports =
+        request.verb() == Verb.PUT
+            && request.path().matches(".*/qemu/[0-9]+/config/?")
+            && request.parameters().values().stream()
+                .anyMatch(value -> value.contains("import-from="));
+    return imports || request.upload() != null ? TRANSFER_TIMEOUT : ANSWER_TIMEOUT;
+  }
+
   private static HttpRequest http(Address address, Request request) {
     String form = form(request.parameters());
     Upload upload = request.upload();
@@ -185,7 +195,7 @@ public final class HttpsNodes implements OtherNodes {
     String query = inBody || form.isEmpty() ? "" : "?" + form;
     HttpRequest.Builder out =
         HttpRequest.newBuilder(address.uri(encoded(request.path()) + query))
-            .timeout(upload == null ? ANSWER_TIMEOUT : UPLOAD_TIMEOUT);
+            .timeout(timeout(request));
     identity(request).forEach(out::header);
     if (upload != null) {
       // Its length has to be known: chunked bodies are refused.

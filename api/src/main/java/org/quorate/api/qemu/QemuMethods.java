@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,10 +28,12 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.Guests;
 import org.quorate.guest.Progress;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Pending;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 
 /** Making, changing and looking at guests; {@link PowerMethods} has their power switches. */
@@ -352,8 +355,45 @@ public final class QemuMethods implements MethodSet {
   private @Nullable Object changeNow(Call call) throws IOException, InterruptedException {
     ConfigChange wanted = wanted(call);
 
-    guests.set(call.vmid(), wanted, Progress.SILENT);
+    if (Drive.in(new TreeMap<>(wanted.set())).stream().anyMatch(Drive::isImport)) {
+      importAndWait(call, wanted);
+    } else {
+      guests.set(call.vmid(), wanted, Progress.SILENT);
+    }
     return null;
+  }
+
+  /** A copy can take hours: as a task it has a log, can be stopped and counts towards the limit. */
+  private void importAndWait(Call call, ConfigChange wanted) throws InterruptedException {
+    VmId vmid = call.vmid();
+    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    Upid task =
+        call.tasks()
+            .start(
+                "qmconfig",
+                vmid.toString(),
+                call.user(),
+                log -> {
+                  try {
+                    guests.set(vmid, wanted, new TaskProgress(log));
+                    done.complete(null);
+                  } catch (Throwable failure) {
+                    done.completeExceptionally(failure);
+                    throw failure;
+                  }
+                });
+    try {
+      done.get();
+    } catch (ExecutionException failed) {
+      throw switch (failed.getCause()) {
+        case RuntimeException refused -> refused;
+        case IOException broken when broken.getMessage() != null ->
+            ApiException.failed(broken.getMessage());
+        case InterruptedException stopped ->
+            ApiException.failed("the import was stopped: see task " + task);
+        case null, default -> ApiException.failed("the import failed: see task " + task);
+      };
+    }
   }
 
   private @Nullable Object changeInTask(Call call) throws IOException, InterruptedException {

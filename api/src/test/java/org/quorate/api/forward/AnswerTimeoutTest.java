@@ -1,0 +1,27 @@
+package org.quorate.api.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.quorate.api.Caller;
+import org.quorate.api.Request;
+import org.quorate.api.Verb;
+
+/** How long a node waits for the answer to a request that it forwards. */
+class AnswerTimeoutTest {
+  private static Duration timeout(Verb verb, String drive) {
+    return HttpsNodes.timeout(
+        new Request(
+            verb, "/nodes/node2/qemu/100/config", Map.of("scsi0", drive), Caller.LOCAL_ROOT));
+  }
+
+  @Test
+  void onlyAChangeThatWaitsForAnImportMayTakeHours() {
+    String imported = "local:0,import-from=local:import/a.qcow2";
+    assertThat(timeout(Verb.PUT, imported)).isGreaterThan(Duration.ofHours(1));
+    assertThat(timeout(Verb.POST, imported)).isEqualTo(HttpsNodes.ANSWER_TIMEOUT);
+    assertThat(timeout(Verb.PUT, "local:8")).isEqualTo(HttpsNodes.ANSWER_TIMEOUT);
+  }
+}

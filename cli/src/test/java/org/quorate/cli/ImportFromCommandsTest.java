@@ -1,0 +1,153 @@
+package org.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.api.ApiException;
+import org.quorate.api.MethodTable;
+import org.quorate.api.OnBehalf;
+import org.quorate.api.Page;
+import org.quorate.api.Verb;
+import org.quorate.api.ha.HaRequests;
+import org.quorate.api.qemu.GuestTraces;
+import org.quorate.api.qemu.QemuMethods;
+import org.quorate.api.tasks.TaskList;
+import org.quorate.api.tasks.TaskMethods;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.Guests;
+import org.quorate.guest.files.GuestLocks;
+import org.quorate.ha.files.Tree;
+import org.quorate.model.NodeName;
+import org.quorate.model.Upid;
+import org.quorate.model.VmId;
+import org.quorate.storage.node.Storages;
+
+/** {@code import-from} through qm and the API's methods, with real tasks and a real qemu-img. */
+class ImportFromCommandsTest {
+  private static final NodeName NODE = new NodeName("node1");
+  private static final String IMPORT = "store:0,import-from=store:import/cloud.raw";
+
+  @TempDir Path dir;
+  private GuestSettings settings;
+  private TaskList tasks;
+  private MethodTable table;
+  private Path image;
+
+  @BeforeEach
+  void aNodeWithAnImage() throws IOException {
+    assumeTrue(
+        Files.isExecutable(Path.of("/usr/bin/qemu-system-x86_64")), "qemu-system-x86 is missing");
+    Path pve = Files.createDirectories(dir.resolve("pve"));
+    Path cfg = pve.resolve("storage.cfg");
+    Files.writeString(
+        cfg, "dir: store\n\tpath " + dir.resolve("store") + "\n\tcontent images,import\n");
+    byte[] content = new byte[1 << 20];
+    Arrays.fill(content, (byte) 5);
+    image = Files.createDirectories(dir.resolve("store/import")).resolve("cloud.raw");
+    Files.write(image, content);
+    settings = GuestSettings.of(NODE, pve, dir.resolve("run"));
+    tasks =
+        TaskList.open(
+            NODE, dir.resolve("tasks"), InstantSource.system(), () -> {}, OnBehalf.NOBODY);
+    Guests guests = new Guests(settings, new Storages(cfg, NODE));
+    var traces = new GuestTraces(new Tree(pve, Tree.LIMIT), (file, edit) -> edit.call());
+    table =
+        new MethodTable(
+            List.of(
+                new QemuMethods(guests, unusedHa(), sid -> false, () -> "", traces),
+                new TaskMethods(tasks)));
+  }
+
+  private static HaRequests unusedHa() {
+    return (HaRequests)
+        Proxy.newProxyInstance(
+            HaRequests.class.getClassLoader(),
+            new Class<?>[] {HaRequests.class},
+            (proxy, method, arguments) -> {
+              throw new UnsupportedOperationException(method.getName());
+            });
+  }
+
+  @AfterEach
+  void noTaskRuns() {
+    await().until(() -> tasks.active().isEmpty());
+  }
+
+  private @Nullable Object call(Verb verb, String path, Map<String, String> parameters) {
+    Object answer = table.answer(verb, path, parameters, tasks);
+    return answer instanceof Page page ? page.rows() : answer;
+  }
+
+  private String qm(String line) {
+    Terminal terminal = new Terminal(table.methods(), this::call);
+    assertThat(terminal.run(("qm " + line).split(" "))).as(terminal.complained()).isZero();
+    return terminal.shown();
+  }
+
+  private @Nullable Object put(String key, String value) {
+    return call(Verb.PUT, "/nodes/node1/qemu/100/config", Map.of(key, value));
+  }
+
+  private Path disk(int number) {
+    return dir.resolve("store/images/100/vm-100-disk-" + number + ".raw");
+  }
+
+  @Test
+  void qmShowsTheImportAndWaitsForIt() {
+    assertThat(qm("create 100 --scsi0 " + IMPORT)).contains("scsi0: importing 'store:import/");
+    assertThat(disk(0)).hasSameBinaryContentAs(image);
+    assertThat(qm("set 100 --scsi1 " + IMPORT)).contains("scsi1: importing 'store:import/");
+    assertThat(disk(1)).hasSameBinaryContentAs(image);
+    assertThat(qm("config 100")).contains("scsi1: store:100/vm-100-disk-1.raw,size=1M");
+  }
+
+  @Test
+  void aPutImportsInATaskAndWaitsForIt() {
+    qm("create 100");
+    assertThat(put("cores", "2")).isNull();
+    assertThat(put("scsi0", IMPORT)).isNull();
+    assertThat(disk(0)).hasSameBinaryContentAs(image);
+    noTaskRuns();
+    assertThat(tasks.archive())
+        .filteredOn(row -> row.upid().type().equals("qmconfig"))
+        .singleElement()
+        .satisfies(
+            row -> assertThat(tasks.log(row.upid())).content().contains("importing", "TASK OK"));
+    assertThatThrownBy(() -> put("scsi1", IMPORT.replace("cloud", "none")))
+        .hasMessageContaining("does not exist")
+        .isInstanceOfSatisfying(
+            ApiException.class, error -> assertThat(error.status()).isEqualTo(400));
+  }
+
+  @Test
+  void aPutFailsWhenItsTaskIsStopped() throws Exception {
+    qm("create 100");
+    noTaskRuns();
+    try (GuestLocks.Held busy =
+        new GuestLocks(settings.locks()).take(new VmId(100), Duration.ZERO)) {
+      var answer = CompletableFuture.runAsync(() -> put("scsi0", IMPORT));
+      await().until(() -> !tasks.active().isEmpty());
+      Upid task = tasks.active().getFirst().upid();
+      call(Verb.DELETE, "/nodes/node1/tasks/" + task, Map.of());
+      assertThatThrownBy(answer::join).hasMessageContaining("was stopped: see task " + task);
+    }
+    assertThat(disk(0)).doesNotExist();
+  }
+}
