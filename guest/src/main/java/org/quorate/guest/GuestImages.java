@@ -48,9 +48,11 @@ final class GuestImages {
       }
       if (volume.isPresent()) {
         storages.requireNoBaseOfStorage(volume.get());
-        storages.activate(volume.get());
       }
-      Optional<Image> image = expected(drive);
+      Optional<Image> image =
+          volume.isPresent()
+              ? Optional.of(storages.open(volume.get()).withLocks(locked))
+              : expected(drive);
       if (image.isPresent()) {
         obstacle(drive, image.get())
             .ifPresent(

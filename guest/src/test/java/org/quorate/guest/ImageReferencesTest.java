@@ -178,13 +178,13 @@ class ImageReferencesTest {
   }
 
   @Test
-  void aBackingFileOfAnotherFormatOrAnotherGuestIsRefused() throws Exception {
+  void aBackingFileOfAnotherFormatOrOutsideTheStorageIsRefused() throws Exception {
     configure("scsi0: " + DISK);
     Files.copy(base, base.resolveSibling("vm-101-disk-1.raw"));
     Map<List<String>, String> wrong = new HashMap<>();
     wrong.put(List.of("../101/base-101-disk-0.raw", "qcow2"), "declares the format 'qcow2'");
     wrong.put(List.of("../101/base-101-disk-0.raw", "vmdk"), "declares the format 'vmdk'");
-    wrong.put(List.of("../101/vm-101-disk-1.raw", "raw"), "is no disk of its storage");
+    wrong.put(List.of("../101/vm-101-disk-1.raw", "qcow2"), "declares the format 'qcow2'");
     wrong.put(List.of(marker.toString(), "raw"), "is no disk of its storage");
     wrong.put(List.of("json:{\"driver\":\"null-co\"}", "raw"), "is no disk of its storage");
     var storages = node.at().storages();
@@ -198,6 +198,41 @@ class ImageReferencesTest {
       assertThatThrownBy(() -> storages.snapshots(id).orElseThrow().take("one"))
           .hasMessageContaining(why);
     }
+  }
+
+  @Test
+  void anOverlayOnAnotherGuestsDiskStartsAndThatDiskStaysRaw() throws Exception {
+    Path other = Files.move(base, base.resolveSibling("vm-101-disk-0.raw"));
+    overlay(disk, "../101/vm-101-disk-0.raw", "raw");
+    configure("scsi0: " + DISK);
+    start();
+    assertThat(openFiles()).contains(disk, other).doesNotContain(marker);
+  }
+
+  /** Otherwise a guest could give its own disk a backing file. */
+  @Test
+  void aQcow2VolumeIsNeverShownToItsGuestAsRaw() throws Exception {
+    run("qemu-img", "create", "-f", "qcow2", disk, "1M");
+    configure("scsi0: " + DISK + ",format=raw");
+    start();
+    try (var qmp = node.at().qmp(VM)) {
+      var blocks = qmp.execute("query-block", Map.of(), Duration.ofSeconds(30));
+      assertThat(blocks.findValuesAsString("drv")).containsExactly("qcow2");
+    }
+  }
+
+  @Test
+  void snapshotsAreDeletedWithoutTheBackingFile() throws Exception {
+    overlay(disk, "../101/base-101-disk-0.raw", "raw");
+    configure("scsi0: " + DISK);
+    node.guests.snapshots().take(VM, "one", "", Progress.SILENT);
+    Files.delete(base);
+    var snapshots = node.at().storages().snapshots(VolumeId.parse(DISK)).orElseThrow();
+    assertThat(snapshots.has("one")).isTrue();
+    node.guests.snapshots().delete(VM, "one", false, Progress.SILENT);
+    assertThat(snapshots.has("one")).isFalse();
+    run("qemu-img", "create", "-f", "qcow2", "-o", "data_file=" + dir.resolve("data"), disk, "1M");
+    assertThatThrownBy(() -> snapshots.has("one")).hasMessageContaining("in another file");
   }
 
   @Test

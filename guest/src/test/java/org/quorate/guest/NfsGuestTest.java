@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +30,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.block.Programs;
 import org.quorate.storage.nfs.NfsStorage;
+import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
 
 /** Disks on an NFS server that the host does not mount: QEMU opens them itself. */
@@ -85,6 +88,23 @@ class NfsGuestTest extends ReplicatedGuest {
       filer.free(volume.id());
     }
     assertThat(filer.list()).isEmpty();
+  }
+
+  @Test
+  void aDiskIsMadeReadyForAStartWithOneMount() throws Exception {
+    assumeTrue(NfsStorage.isNeeded(DEFINITION), "this kernel mounts NFS: see bin/test-storages");
+    Storages storages = new Storages(Files.writeString(dir.resolve("nfs.cfg"), FILER), NODE1);
+    Volume disk = filer.allocate(new VmId(202), DiskFormat.QCOW2, DiskSize.parse("4M"));
+    try {
+      long before = server.connections();
+      assertThat(filer.find(disk.id())).isPresent();
+      long perMount = server.connections() - before;
+      var drives = new TreeMap<>(Map.of("scsi0", disk.id().toString()));
+      assertThat(new GuestImages(storages, true).of(drives)).containsKey("scsi0");
+      assertThat(server.connections() - before).isPositive().isEqualTo(2 * perMount);
+    } finally {
+      filer.free(disk.id());
+    }
   }
 
   @Test

@@ -67,6 +67,16 @@ final class NfsServer implements AutoCloseable {
     }
   }
 
+  /** How many TCP connections it has accepted. */
+  long connections() throws IOException {
+    List<List<String>> tcp =
+        Files.readAllLines(Path.of("/proc/" + program.pid() + "/net/snmp")).stream()
+            .filter(line -> line.startsWith("Tcp:"))
+            .map(line -> List.of(line.split(" ")))
+            .toList();
+    return Long.parseLong(tcp.get(1).get(tcp.get(0).indexOf("PassiveOpens")));
+  }
+
   @Override
   public void close() throws IOException {
     try {

@@ -13,11 +13,12 @@ import org.quorate.storage.image.Image;
 import org.quorate.storage.image.QcowFile;
 
 /**
- * The backing files that a disk on a storage of files may have: its own guest's, and templates'.
+ * The backing files that a disk on a storage of files may have: other disks of that storage. Only
+ * root can make an overlay on another guest's disk, since no guest writes a qcow2 volume's header.
  */
 final class BackingFiles {
   private final Path images;
-  private final BackingChain chains = new BackingChain(this::isAllowed);
+  private final BackingChain chains = new BackingChain((file, backing) -> isAllowed(backing));
 
   /**
    * @param images where the storage's disks are, normalized
@@ -26,11 +27,8 @@ final class BackingFiles {
     this.images = images;
   }
 
-  private boolean isAllowed(Path file, Path backing) {
-    return backing.startsWith(images)
-        && backing.getNameCount() == images.getNameCount() + 2
-        && (backing.resolveSibling("").equals(file.resolveSibling(""))
-            || String.valueOf(backing.getFileName()).startsWith("base-"));
+  private boolean isAllowed(Path backing) {
+    return backing.startsWith(images) && backing.getNameCount() == images.getNameCount() + 2;
   }
 
   /** The base that a disk was cloned from, as a volume's name; empty when it shows none. */

@@ -24,6 +24,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
+import org.quorate.storage.image.BackingChain;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.image.ImageStorage;
 import org.quorate.storage.image.QcowFile;
@@ -388,6 +389,11 @@ public final class DirectoryStorage implements ImageStorage {
   @Override
   public Image withBackingFiles(VolumeId volume) throws IOException {
     return backing.image(path(volume), DirectoryLayout.format(volume));
+  }
+
+  @Override
+  public String metadataFileName(VolumeId volume) throws IOException {
+    return BackingChain.top(path(volume)).fileName();
   }
 
   @Override

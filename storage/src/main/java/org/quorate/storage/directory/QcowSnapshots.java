@@ -32,7 +32,7 @@ public final class QcowSnapshots implements VolumeSnapshots {
   @Override
   public boolean has(String name) throws IOException {
     // Each line begins with the number and the name.
-    return run("-U", "-l")
+    return run(storage.metadataFileName(disk), "-U", "-l")
         .lines()
         .anyMatch(line -> line.matches("[0-9]+\\s+" + Pattern.quote(name) + "\\s.*"));
   }
@@ -43,23 +43,23 @@ public final class QcowSnapshots implements VolumeSnapshots {
       throw new IOException(
           "'" + disk + "' has a snapshot '" + name + "' already: use another name");
     }
-    run("-c", name);
+    run(storage.image(disk).topFileName(), "-c", name);
   }
 
   @Override
   public void delete(String name) throws IOException {
-    run("-d", name);
+    run(storage.metadataFileName(disk), "-d", name);
   }
 
   @Override
   public void rollback(String name) throws IOException {
-    forgetChanges();
-    run("-a", name);
+    String file = storage.image(disk).topFileName();
+    forgetChanges(file);
+    run(file, "-a", name);
   }
 
   /** QEMU goes back only without the marks of what changed since a replica's moment. */
-  private void forgetChanges() throws IOException {
-    String file = storage.image(disk).topFileName();
+  private void forgetChanges(String file) throws IOException {
     String info = succeed(List.of("qemu-img", "info", "-f", "qcow2", "--output=json", file));
     Matcher bitmap = BITMAP.matcher(info);
     while (bitmap.find()) {
@@ -67,10 +67,10 @@ public final class QcowSnapshots implements VolumeSnapshots {
     }
   }
 
-  private String run(String... action) throws IOException {
+  private String run(String file, String... action) throws IOException {
     List<String> argv = new ArrayList<>(List.of("qemu-img", "snapshot"));
     argv.addAll(List.of(action));
-    argv.add(storage.image(disk).topFileName());
+    argv.add(file);
     return succeed(argv);
   }
 

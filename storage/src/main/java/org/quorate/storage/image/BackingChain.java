@@ -58,9 +58,7 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
    * @throws InvalidInput if it is not allowed, or the image has an external data file
    */
   public Optional<Path> next(Path file, QcowFile header) {
-    if (header.external()) {
-      throw new InvalidInput("'" + file + "' keeps its content in another file" + REMEDY);
-    }
+    requireOwnData(file, header);
     return header
         .backing()
         .map(
@@ -72,8 +70,26 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
                     .orElseThrow(
                         () ->
                             new InvalidInput(
-                                "'%s' has the backing file '%s', which is no disk of its storage that belongs to the same VM or to a template%s"
+                                "'%s' has the backing file '%s', which is no disk of its storage that it may read%s"
                                     .formatted(file, Quoted.of(name), REMEDY))));
+  }
+
+  /**
+   * A qcow2 disk without its backing files, which need not exist.
+   *
+   * @throws InvalidInput if it has an external data file
+   */
+  public static Image top(Path disk) throws IOException {
+    if (Files.exists(disk)) {
+      requireOwnData(disk, QcowFile.read(disk));
+    }
+    return new Image(disk.toString(), DiskFormat.QCOW2);
+  }
+
+  private static void requireOwnData(Path file, QcowFile header) {
+    if (header.external()) {
+      throw new InvalidInput("'" + file + "' keeps its content in another file" + REMEDY);
+    }
   }
 
   /** The name decides, as for every volume: a guest can write any header into a raw disk. */

@@ -18,6 +18,21 @@ public interface ImageStorage extends Storage {
     return withBackingFiles(volume);
   }
 
+  /** Activates the volume, and tells how QEMU is to open it. */
+  default Image open(VolumeId volume) throws IOException {
+    volume.requireDrive();
+    activate(volume);
+    return image(volume);
+  }
+
+  /**
+   * The file name of a qcow2 volume for commands that read none of its data, and so work without
+   * its backing files.
+   */
+  default String metadataFileName(VolumeId volume) throws IOException {
+    return image(volume).topFileName();
+  }
+
   /** For {@link #image} alone. A storage that has qcow2 volumes must check their headers here. */
   default Image withBackingFiles(VolumeId volume) throws IOException {
     return new Image(address(volume), DiskFormat.RAW);

@@ -86,20 +86,45 @@ public final class NfsStorage implements ImageStorage {
 
   @Override
   public void activate(VolumeId volume) throws IOException {
-    if (existing(volume).format() == DiskFormat.QCOW2) {
-      there(export -> header(export, volume))
-          .orElseThrow(() -> new IOException("'" + volume + "' is not a qcow2 file"))
-          .requireAlone("'" + volume + "'");
+    if (!checkIfPresent(volume)) {
+      throw new IOException("'" + volume + "' does not exist");
     }
+  }
+
+  /** Activation has checked the header; each further look would mount the export again. */
+  @Override
+  public Image open(VolumeId volume) throws IOException {
+    volume.requireDrive();
+    activate(volume);
+    return new Image(address(volume), DirectoryLayout.format(volume));
   }
 
   @Override
   public Image withBackingFiles(VolumeId volume) throws IOException {
     DiskFormat format = DirectoryLayout.format(volume);
-    if (format == DiskFormat.QCOW2 && find(volume).isPresent()) {
-      activate(volume);
+    if (format == DiskFormat.QCOW2) {
+      var exists = checkIfPresent(volume);
     }
     return new Image(address(volume), format);
+  }
+
+  /**
+   * Refuses a qcow2 volume that refers to another file.
+   *
+   * @return whether the volume exists
+   */
+  private boolean checkIfPresent(VolumeId volume) throws IOException {
+    if (DirectoryLayout.format(volume) == DiskFormat.RAW) {
+      return find(volume).isPresent();
+    }
+    try {
+      there(export -> header(export, volume))
+          .orElseThrow(() -> new IOException("'" + volume + "' is not a qcow2 file"))
+          .requireAlone("'" + volume + "'");
+      return true;
+    } catch (NoSuchFileException absent) {
+      return false;
+    }
   }
 
   private Optional<QcowHeader> header(NfsExport export, VolumeId volume) throws IOException {

@@ -153,9 +153,7 @@ public final class Storages {
   /** Activates a volume, and tells how QEMU is to open it. */
   public Image open(VolumeId volume) throws IOException {
     volume.requireDrive();
-    ImageStorage storage = storage(volume.storage());
-    storage.activate(volume);
-    return storage.image(volume);
+    return storage(volume.storage()).open(volume);
   }
 
   /** The volume as it is; empty when there is none. */
