@@ -21,6 +21,7 @@ import org.quorate.storage.QcowHeader;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots.RawImage;
+import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Kind;
@@ -167,6 +168,18 @@ final class DiskCopy {
    */
   void fill(String key, List<String> image, Volume made, Progress progress)
       throws IOException, InterruptedException {
+    fill(key, List.of(), image, made, progress);
+  }
+
+  /** The same for an image from outside, which qemu-img reads with limited memory. */
+  void fill(String key, ForeignImage image, Volume made, Progress progress)
+      throws IOException, InterruptedException {
+    fill(key, ForeignImage.COPY_LAUNCHER, image.arguments(), made, progress);
+  }
+
+  private void fill(
+      String key, List<String> launcher, List<String> image, Volume made, Progress progress)
+      throws IOException, InterruptedException {
     Image target = at.storages().open(made.id());
     List<String> arguments = new ArrayList<>(List.of("-p", "-n", "-O", made.format().word()));
     arguments.addAll(limited(bytesPerSecond));
@@ -176,7 +189,7 @@ final class DiskCopy {
     arguments.addAll(image);
     arguments.add(target.fileName());
     try (DurableWrites writes = DurableWrites.toNew(target.address())) {
-      writes.run("convert", arguments, percent(key, progress));
+      writes.run(launcher, "convert", arguments, percent(key, progress));
     } catch (IOException failed) {
       throw notCopied(key, failed);
     } finally {

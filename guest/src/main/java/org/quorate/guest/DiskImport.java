@@ -17,6 +17,7 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
+import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.usage.VolumeUsage;
 
@@ -41,7 +42,9 @@ public final class DiskImport {
   public String take(
       VmId vmid, Path file, StorageId target, Optional<DiskFormat> format, Progress progress)
       throws IOException, InterruptedException {
-    return take(vmid, ForeignImage.of(file), target, format, progress);
+    try (FileRange open = FileRange.open(file)) {
+      return take(vmid, ForeignImage.of(open), target, format, progress);
+    }
   }
 
   String take(
@@ -65,7 +68,7 @@ public final class DiskImport {
         fresh.add(made.id());
         progress.line(
             "importing disk '" + image.label() + "' to VM " + vmid + " as '" + made.id() + "'");
-        new DiskCopy(at).fill("the image", image.arguments(), made, progress);
+        new DiskCopy(at).fill("the image", image, made, progress);
         VmConfig with = GuestDisks.withUnused(config, made.id());
         fresh.name(with, config);
         done = true;

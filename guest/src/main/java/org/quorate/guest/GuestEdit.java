@@ -77,7 +77,7 @@ final class GuestEdit {
     // Earlier releases stored import-from without acting on it; such a line may be sent back.
     boolean known = volume.isPresent() && isNamed(at.store().read(vmid), volume.get());
     if (drive.importFrom().isPresent() && !(known && isStored(vmid, drive))) {
-      new ImportSources(at).check(drive);
+      new ImportSources(at).check(vmid, drive);
     }
     if (volume.isPresent()) {
       volume.get().requireDrive();

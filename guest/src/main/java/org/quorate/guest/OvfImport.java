@@ -36,7 +36,9 @@ public final class OvfImport {
    * @throws InvalidInput with what is wrong
    */
   public OvfMachine read(Path descriptor) throws IOException, InterruptedException {
-    return read(FileRange.of(descriptor, descriptor.toString()));
+    try (FileRange file = FileRange.open(descriptor)) {
+      return read(file);
+    }
   }
 
   /** As {@link #read(Path)}, for an .ovf or .ova file. */
@@ -51,7 +53,7 @@ public final class OvfImport {
     OvfMachine machine = OvfReader.read(text);
     for (OvfMachine.Disk disk : machine.disks()) {
       if (disk.file().isPresent()) {
-        requireWhole(disk, image(file, disk.file().get()));
+        var size = withImage(file, disk.file().get(), image -> requireWhole(disk, image));
       } else if (disk.size().isEmpty()) {
         throw new InvalidInput(disk.key() + " has neither an image nor a size");
       }
@@ -60,15 +62,20 @@ public final class OvfImport {
   }
 
   private static boolean isArchive(FileRange file) {
-    return file.path().toString().endsWith(".ova");
+    return file.origin().toString().endsWith(".ova");
   }
 
-  /** An image in the archive, or beside the descriptor, also when a link is in between. */
-  private static FileRange image(FileRange file, String name) throws IOException {
+  private interface ImageUse<T> {
+    T apply(FileRange image) throws IOException, InterruptedException;
+  }
+
+  /** Uses an image in the archive, or beside the descriptor, also when a link is in between. */
+  private static <T> T withImage(FileRange file, String name, ImageUse<T> use)
+      throws IOException, InterruptedException {
     if (isArchive(file)) {
-      return new OvaArchive(file).member(name);
+      return use.apply(new OvaArchive(file).member(name));
     }
-    Path descriptor = file.path();
+    Path descriptor = file.origin();
     Path directory = descriptor.toRealPath().resolveSibling("").toRealPath();
     Path image = directory.resolve(name);
     if (!Files.isReadable(image)) {
@@ -77,10 +84,12 @@ public final class OvfImport {
     if (!image.toRealPath().startsWith(directory)) {
       throw new InvalidInput("'" + image + "' leads out of the OVF descriptor's directory");
     }
-    return FileRange.of(image, image.toString());
+    try (FileRange open = FileRange.open(image)) {
+      return use.apply(open);
+    }
   }
 
-  private static void requireWhole(OvfMachine.Disk disk, FileRange file)
+  private static DiskSize requireWhole(OvfMachine.Disk disk, FileRange file)
       throws IOException, InterruptedException {
     String image = file.label();
     long bytes = file.bytes();
@@ -105,6 +114,7 @@ public final class OvfImport {
               + disk.size().get()
               + ", as the OVF descriptor says");
     }
+    return size;
   }
 
   /**
@@ -114,6 +124,18 @@ public final class OvfImport {
    */
   public void take(
       VmId vmid, Path descriptor, StorageId storage, Optional<DiskFormat> format, Progress progress)
+      throws IOException, InterruptedException {
+    try (FileRange file = FileRange.open(descriptor)) {
+      take(vmid, file, storage, format, progress);
+    }
+  }
+
+  private void take(
+      VmId vmid,
+      FileRange descriptor,
+      StorageId storage,
+      Optional<DiskFormat> format,
+      Progress progress)
       throws IOException, InterruptedException {
     OvfMachine machine = read(descriptor);
     Map<String, String> options = new HashMap<>();
@@ -153,7 +175,7 @@ public final class OvfImport {
   /** The value of a disk's option. */
   private String disk(
       VmId vmid,
-      Path descriptor,
+      FileRange descriptor,
       OvfMachine.Disk disk,
       StorageId storage,
       Optional<DiskFormat> format,
@@ -167,9 +189,14 @@ public final class OvfImport {
       return storage + ":" + gibibytes.toPlainString() + word;
     }
     String name = disk.file().get();
-    FileRange file = image(FileRange.of(descriptor, descriptor.toString()), name);
-    ForeignImage image = ForeignImage.of(file, name);
-    String unused = guests.imports().take(vmid, image, storage, format, progress);
+    String unused =
+        withImage(
+            descriptor,
+            name,
+            file ->
+                guests
+                    .imports()
+                    .take(vmid, ForeignImage.of(file, name), storage, format, progress));
     return guests.config(vmid).get(unused).orElseThrow();
   }
 }

@@ -1,19 +1,28 @@
 package org.quorate.guest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.files.GuestLocks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -26,6 +35,8 @@ import org.quorate.storage.process.Program;
 class ImportFromTest {
   private static final VmId VM = new VmId(100);
   private static final VmId OTHER = new VmId(101);
+
+  private static final StorageId STORE = new StorageId("store");
 
   @TempDir Path dir;
   private StoppedGuests node;
@@ -304,5 +315,158 @@ class ImportFromTest {
     Path elsewhere = Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server"));
     Files.move(node.file(OTHER), elsewhere.resolve("101.conf"));
     assertThatThrownBy(() -> node.create(VM, drive)).hasMessageContaining("is on node 'node2'");
+  }
+
+  private interface Action {
+    void run() throws Exception;
+  }
+
+  /** Runs the action when the source has been checked and the copy is about to begin. */
+  private static Progress beforeTheCopy(Action action) {
+    return new Progress() {
+      @Override
+      public void line(String text) {
+        if (text.contains("importing")) {
+          assertThatCode(action::run).doesNotThrowAnyException();
+        }
+      }
+
+      @Override
+      public void warn(String text) {}
+    };
+  }
+
+  private static Progress replacing(Path file, Path with) {
+    return beforeTheCopy(() -> Files.move(with, file, StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  private Path emptyVmdk() throws Exception {
+    Path empty = Files.createDirectories(dir.resolve("next")).resolve("a.vmdk");
+    run("qemu-img", "create", "-f", "vmdk", empty, "4M");
+    return empty;
+  }
+
+  @Test
+  void theFileThatWasCheckedIsCopiedAlthoughAnUploadReplacesIt() throws Exception {
+    node.create(VM, Map.of());
+    Path image = imports.resolve("a.vmdk");
+    Path ova = imports.resolve("a.ova");
+    Path next = dir.resolve("next.ova");
+    for (String source : List.of("store:import/a.vmdk", image.toString())) {
+      converted("vmdk", image);
+      var change = ConfigChange.set(Map.of("scsi0", "store:0,import-from=" + source));
+      node.guests.set(VM, change, replacing(image, emptyVmdk()));
+      assertCopyOf(raw, "scsi0");
+    }
+    String unused =
+        node.guests
+            .imports()
+            .take(
+                VM,
+                converted("vmdk", image),
+                STORE,
+                Optional.empty(),
+                replacing(image, emptyVmdk()));
+    set("scsi1", node.guests.config(VM).get(unused).orElseThrow());
+    assertCopyOf(raw, "scsi1");
+
+    run("tar", "-cf", ova, "-C", imports, converted("vmdk", image).getFileName());
+    run("tar", "-cf", next, "-C", emptyVmdk().getParent(), "a.vmdk");
+    var change = ConfigChange.set(Map.of("scsi2", "store:0,import-from=store:import/a.ova/a.vmdk"));
+    node.guests.set(VM, change, replacing(ova, next));
+    assertCopyOf(raw, "scsi2");
+
+    assertThatThrownBy(() -> set("scsi3", "store:0,import-from=store:import/a.ova/none.vmdk"))
+        .hasMessageContaining("has no file");
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+      for (Path descriptor : descriptors.toList()) {
+        assertThat(target(descriptor)).doesNotStartWith(imports.toString());
+      }
+    }
+  }
+
+  private static String target(Path descriptor) throws IOException {
+    try {
+      return Files.readSymbolicLink(descriptor).toString();
+    } catch (NoSuchFileException closed) {
+      return "";
+    }
+  }
+
+  @Test
+  void aVmdkWithoutTheSparseHeaderIsRefusedAtUpload() throws Exception {
+    Path text =
+        Files.writeString(
+            dir.resolve("text.vmdk"),
+            "version=1\ncreateType=\"monolithicFlat\"\nRW 8192 FLAT \"" + raw + "\" 0\n");
+    assertUploadRefused(Content.IMPORT, "new.vmdk", text, "single-file VMDK");
+    run("tar", "-cf", dir.resolve("text.ova"), "-C", dir, "text.vmdk");
+    assertUploadRefused(Content.IMPORT, "new.ova", dir.resolve("text.ova"), "single-file VMDK");
+  }
+
+  /** QEMU takes twice the grain size for each read of a compressed VMDK. */
+  @Test
+  void anImageCannotMakeQemuImgTakeGigabytesOfMemory() throws Exception {
+    Path image = imports.resolve("grains.vmdk");
+    run("qemu-img", "convert", "-O", "vmdk", "-o", "subformat=streamOptimized", raw, image);
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(image)).order(ByteOrder.LITTLE_ENDIAN);
+    bytes.putLong(20, 1 << 20); // sectors per grain
+    int table = bytes.getInt((int) bytes.getLong(56) * 512) * 512;
+    bytes.putInt(table, bytes.getInt(table + 16 * 4)); // the only grain becomes the first
+    Files.write(image, bytes.array());
+    node.create(VM, Map.of());
+    assertThatThrownBy(() -> set("scsi0", "store:0,import-from=store:import/grains.vmdk"))
+        .hasMessageContaining("failed to allocate");
+    assertThatThrownBy(
+            () -> node.guests.imports().take(VM, image, STORE, Optional.empty(), Progress.SILENT))
+        .hasMessageContaining("failed to allocate");
+  }
+
+  private Map<String, String> fromATemplate() throws Exception {
+    node.create(OTHER, Map.of("scsi0", "store:0,import-from=" + raw));
+    node.guests.clones().template(OTHER, Progress.SILENT);
+    return Map.of("scsi0", "store:0,import-from=store:101/base-101-disk-0.raw");
+  }
+
+  @Test
+  void aTemplateIsLockedWhileItsDiskIsCopied() throws Exception {
+    Map<String, String> drive = fromATemplate();
+    GuestLocks locks = node.at().locks();
+    node.guests.create(VM, drive, beforeTheCopy(() -> assertThat(locks.holder(OTHER)).isPresent()));
+    assertCopyOf(raw, "scsi0");
+    assertThat(locks.holder(OTHER)).isEmpty();
+  }
+
+  @Test
+  void theCopyIsDiscardedIfAnotherNodeReplacedTheTemplateMeanwhile() throws Exception {
+    Map<String, String> drive = fromATemplate();
+    Path elsewhere =
+        Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server")).resolve("101.conf");
+    Files.move(node.file(OTHER), elsewhere);
+    Progress replaced =
+        beforeTheCopy(
+            () ->
+                Files.writeString(
+                    elsewhere, "template: 1\nscsi0: store:101/base-101-disk-0.raw\n"));
+    assertThatThrownBy(() -> node.guests.create(VM, drive, replaced))
+        .hasMessageContaining("changed during the copy");
+    assertThat(dir.resolve("store/images/100")).doesNotExist();
+    node.create(VM, drive);
+    assertCopyOf(raw, "scsi0");
+  }
+
+  @Test
+  void theDiskOfALockedGuestIsRefused() throws Exception {
+    Map<String, String> base = fromATemplate();
+    VmId plain = new VmId(102);
+    node.create(plain, Map.of("scsi0", "store:0.01"));
+    for (VmId source : List.of(OTHER, plain)) {
+      node.guests.set(source, ConfigChange.set(Map.of("lock", "rollback")), Progress.SILENT);
+    }
+    assertThatThrownBy(() -> node.create(VM, base)).hasMessageContaining("is locked (rollback)");
+    assertThatThrownBy(
+            () ->
+                node.create(VM, Map.of("scsi0", "store:0,import-from=store:102/vm-102-disk-0.raw")))
+        .hasMessageContaining("is locked (rollback)");
   }
 }

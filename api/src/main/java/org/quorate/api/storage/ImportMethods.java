@@ -28,6 +28,7 @@ import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.directory.Receiving;
+import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.OvaArchive;
 import org.quorate.storage.node.Storages;
 
@@ -146,8 +147,10 @@ public final class ImportMethods implements MethodSet {
       throw ApiException.parameter(
           "volume", "It is no OVF descriptor, as import/web.ovf would be.");
     }
-    OvfMachine machine =
-        guests.descriptors().read(storages.files(volume.storage()).importFile(volume));
+    OvfMachine machine;
+    try (FileRange file = storages.files(volume.storage()).openImport(volume)) {
+      machine = guests.descriptors().read(file);
+    }
     Map<String, Object> arguments = new LinkedHashMap<>();
     machine.name().ifPresent(name -> arguments.put("name", name));
     machine.memoryMebibytes().ifPresent(memory -> arguments.put("memory", memory));

@@ -76,9 +76,16 @@ public final class DurableWrites implements AutoCloseable {
    */
   public void run(String command, List<String> arguments, IntConsumer percent)
       throws IOException, InterruptedException {
+    run(List.of(), command, arguments, percent);
+  }
+
+  /** As {@link #run(String, List, IntConsumer)}, through a launcher such as prlimit. */
+  public void run(
+      List<String> launcher, String command, List<String> arguments, IntConsumer percent)
+      throws IOException, InterruptedException {
     List<String> argv = new ArrayList<>(List.of("qemu-img", command, "-t", cacheMode));
     argv.addAll(arguments);
-    QemuTool.run(argv, percent);
+    QemuTool.run(launcher, argv, percent);
     confirm();
   }
 

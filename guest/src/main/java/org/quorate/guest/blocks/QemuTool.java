@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** One run of qemu-img or qemu-io, without a time limit: its duration grows with the disk. */
 final class QemuTool {
@@ -37,7 +38,16 @@ final class QemuTool {
    * @throws IOException when it exits with an error, or prints one
    */
   static void run(List<String> argv, IntConsumer percent) throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(argv).redirectErrorStream(true);
+    run(List.of(), argv, percent);
+  }
+
+  /**
+   * @param launcher a command that executes the tool in its own process, as prlimit does
+   */
+  static void run(List<String> launcher, List<String> argv, IntConsumer percent)
+      throws IOException, InterruptedException {
+    List<String> command = Stream.concat(launcher.stream(), argv.stream()).toList();
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("LC_ALL", "C");
     Process process = builder.start();
     try {

@@ -17,7 +17,6 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.FileRange;
-import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.image.ImportVolumes;
 
 /** What a storage of files holds beside disks. */
@@ -94,22 +93,17 @@ public final class DirectoryFiles {
   }
 
   /**
-   * The file of a volume of content {@code import}; for a disk inside an OVA, the archive.
+   * Opens the file of a volume of content {@code import}; for a disk inside an OVA, the archive.
    *
    * @throws InvalidInput if the storage has no such file
    */
-  public FileRange importFile(VolumeId id) throws IOException {
+  public FileRange openImport(VolumeId id) throws IOException {
     requireContent(Content.IMPORT);
     VolumeId file = id.archive().orElse(id);
     if (content(file) != Content.IMPORT) {
       throw new InvalidInput("'" + id + "' is not a volume of content type 'import'");
     }
-    return ImportVolumes.file(file, path(file));
-  }
-
-  /** The disk image of an import volume, checked to refer to no other file. */
-  public ForeignImage importImage(VolumeId id) throws IOException {
-    return ImportVolumes.image(id, importFile(id));
+    return ImportVolumes.open(file, path(file));
   }
 
   /** Writes down something about a backup; empty text takes it away. */

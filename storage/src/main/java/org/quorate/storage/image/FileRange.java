@@ -1,5 +1,6 @@
 package org.quorate.storage.image;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -11,13 +12,12 @@ import java.util.Map;
 import org.quorate.model.InvalidInput;
 
 /**
- * A whole file or device, or one member of an archive.
- *
- * @param length in bytes; {@link #WHOLE} for a whole file
- * @param label what messages call it
+ * A whole file or device, or one member of an archive. The file is opened once, so checks and
+ * qemu-img read the same file even if an upload replaces it. Members share the archive's
+ * descriptor: close only what {@link #open} returned.
  */
-public record FileRange(Path path, long offset, long length, String label) {
-  static final long WHOLE = Long.MAX_VALUE;
+public final class FileRange implements Closeable {
+  private static final long WHOLE = Long.MAX_VALUE;
 
   private static final int SECTOR = 512;
 
@@ -26,12 +26,35 @@ public record FileRange(Path path, long offset, long length, String label) {
 
   private static final int S_IFBLK = 0x6000;
 
+  private final OpenFile source;
+  private final Path origin;
+  private final long offset;
+
+  /** In bytes; {@link #WHOLE} for a whole file. */
+  private final long length;
+
+  private final String label;
+
+  private FileRange(OpenFile source, Path origin, long offset, long length, String label) {
+    this.source = source;
+    this.origin = origin;
+    this.offset = offset;
+    this.length = length;
+    this.label = label;
+  }
+
+  /** Opens a whole file that messages call by its path. */
+  public static FileRange open(Path path) throws IOException {
+    return open(path, path.toString());
+  }
+
   /**
-   * A whole file.
+   * Opens a whole file.
    *
+   * @param label what messages call it
    * @throws InvalidInput if it is no regular file or block device; reading a pipe would never end
    */
-  public static FileRange of(Path path, String label) throws IOException {
+  public static FileRange open(Path path, String label) throws IOException {
     if (!Files.isReadable(path)) {
       throw new InvalidInput("'" + label + "' cannot be read on this node");
     }
@@ -39,16 +62,40 @@ public record FileRange(Path path, long offset, long length, String label) {
         && !isBlockDevice(path)) {
       throw new InvalidInput("'" + label + "' is neither a regular file nor a block device");
     }
-    return new FileRange(path.toAbsolutePath(), 0, WHOLE, label);
+    return new FileRange(new OpenFile(path), path.toAbsolutePath(), 0, WHOLE, label);
   }
 
-  static boolean isBlockDevice(Path path) throws IOException {
+  /** A part of it, readable until this is closed. */
+  FileRange member(long position, long size, String name) {
+    return new FileRange(source, origin, offset + position, size, label + "/" + name);
+  }
+
+  /** The path by which the file was opened. It may lead to another file by now. */
+  public Path origin() {
+    return origin;
+  }
+
+  /** What messages call it. */
+  public String label() {
+    return label;
+  }
+
+  @Override
+  public void close() {
+    source.close();
+  }
+
+  boolean isBlockDevice() throws IOException {
+    return isBlockDevice(source.path());
+  }
+
+  private static boolean isBlockDevice(Path path) throws IOException {
     return ((int) Files.getAttribute(path, "unix:mode") & S_IFMT) == S_IFBLK;
   }
 
   /** Its length in bytes; 0 for a device. */
   public long bytes() throws IOException {
-    return length == WHOLE ? Files.size(path) : length;
+    return length == WHOLE ? Files.size(source.path()) : length;
   }
 
   /** Up to {@code count} bytes from a position; fewer at its end. */
@@ -58,8 +105,8 @@ public record FileRange(Path path, long offset, long length, String label) {
     }
     byte[] bytes = new byte[(int) Math.min(count, length - position)];
     int filled = 0;
-    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
-      if (position > 0 && position >= bytes() && Files.isRegularFile(path)) {
+    try (RandomAccessFile file = new RandomAccessFile(source.path().toFile(), "r")) {
+      if (position > 0 && position >= bytes() && !isBlockDevice()) {
         return new byte[0];
       }
       file.seek(offset + position);
@@ -74,8 +121,8 @@ public record FileRange(Path path, long offset, long length, String label) {
   /** The block node that shows exactly these bytes, rounded up to a sector. */
   Map<String, Object> node() throws IOException {
     Map<String, Object> file = new LinkedHashMap<>();
-    file.put("driver", isBlockDevice(path) ? "host_device" : "file");
-    file.put("filename", path.toString());
+    file.put("driver", isBlockDevice() ? "host_device" : "file");
+    file.put("filename", source.path().toString());
     if (length == WHOLE) {
       return file;
     }

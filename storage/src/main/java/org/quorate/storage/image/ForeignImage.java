@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,7 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * A disk image from outside the cluster that was found to be self-contained: it has no backing
  * file, external data file, VMDK extent or VMDK parent. The check reads the headers itself, because
- * {@code qemu-img info} already follows some of these references.
+ * {@code qemu-img info} already follows some of these references. It can be used until its file is
+ * closed.
  */
 public final class ForeignImage {
   private static final String RAW = "raw";
@@ -39,6 +39,24 @@ public final class ForeignImage {
 
   private static final Duration INFO_LIMIT = Duration.ofSeconds(30);
 
+  /** Headers state how much qemu-img allocates. The tables of real images take a few MiB. */
+  private static final long MAX_MEMORY_BYTES = 1L << 30;
+
+  /**
+   * The command that runs a qemu-img which copies such an image. It limits writable memory and not
+   * the address space, of which each thread of a storage library reserves much that it never uses.
+   */
+  public static final List<String> COPY_LAUNCHER =
+      List.of("prlimit", "--core=0", "--data=" + MAX_MEMORY_BYTES, "--");
+
+  private static final List<String> INFO_LAUNCHER =
+      List.of(
+          "prlimit",
+          "--core=0",
+          "--as=" + MAX_MEMORY_BYTES,
+          "--cpu=" + INFO_LIMIT.toSeconds(),
+          "--");
+
   private final FileRange content;
   private final String format;
 
@@ -48,12 +66,12 @@ public final class ForeignImage {
   }
 
   /**
-   * Checks a file that root has named by its path.
+   * Checks a whole file under its own name.
    *
    * @throws InvalidInput if it refers to another file or has an unsupported format
    */
-  public static ForeignImage of(Path path) throws IOException {
-    return of(FileRange.of(path, path.toString()), String.valueOf(path.getFileName()));
+  public static ForeignImage of(FileRange file) throws IOException {
+    return of(file, String.valueOf(file.origin().getFileName()));
   }
 
   /**
@@ -65,7 +83,7 @@ public final class ForeignImage {
    */
   public static ForeignImage of(FileRange content, String fileName) throws IOException {
     String name = fileName.toLowerCase(Locale.ROOT);
-    boolean device = FileRange.isBlockDevice(content.path()) && !name.endsWith(".qcow2");
+    boolean device = content.isBlockDevice() && !name.endsWith(".qcow2");
     if (device || name.endsWith(".raw") || name.endsWith(".iso")) {
       return new ForeignImage(content, RAW);
     }
@@ -151,7 +169,8 @@ public final class ForeignImage {
    * @throws InvalidInput if the image is damaged or empty
    */
   public DiskSize size() throws IOException, InterruptedException {
-    List<String> argv = new ArrayList<>(List.of("qemu-img", "info", "--output=json"));
+    List<String> argv = new ArrayList<>(INFO_LAUNCHER);
+    argv.addAll(List.of("qemu-img", "info", "--output=json"));
     argv.addAll(arguments());
     Program.Result info = Program.run(argv, INFO_LIMIT);
     if (info.exitCode() != 0) {

@@ -3,6 +3,7 @@ package org.quorate.storage.image;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
@@ -21,22 +22,32 @@ public final class ImportVolumes {
     if (id.content() != Content.IMPORT && id.content() != Content.ISO) {
       return;
     }
-    FileRange content = FileRange.of(file, id.toString());
-    ForeignImage.requireNoReference(content);
-    if (id.name().endsWith(".ova")) {
-      for (FileRange member : new OvaArchive(content).members()) {
-        ForeignImage.requireNoReference(member);
+    try (FileRange content = FileRange.open(file, id.toString())) {
+      requireSelfContained(content);
+      if (id.name().endsWith(".ova")) {
+        for (FileRange member : new OvaArchive(content).members()) {
+          requireSelfContained(member);
+        }
       }
     }
   }
 
+  /** A VMDK text descriptor has no magic number, so a .vmdk needs a header that is known. */
+  private static void requireSelfContained(FileRange content) throws IOException {
+    if (content.label().toLowerCase(Locale.ROOT).endsWith(".vmdk")) {
+      var checked = ForeignImage.of(content, content.label());
+    } else {
+      ForeignImage.requireNoReference(content);
+    }
+  }
+
   /**
-   * The file of an import volume.
+   * Opens the file of an import volume.
    *
    * @param path where {@link DirectoryLayout} puts it
    * @throws InvalidInput if it is missing, or a link that leads out of its directory
    */
-  public static FileRange file(VolumeId id, Path path) throws IOException {
+  public static FileRange open(VolumeId id, Path path) throws IOException {
     if (!Files.isRegularFile(path)) {
       throw new InvalidInput("volume '" + id + "' does not exist");
     }
@@ -44,7 +55,7 @@ public final class ImportVolumes {
       throw new InvalidInput(
           "'" + id + "' is a link that leads out of the import directory: copy the file there");
     }
-    return FileRange.of(path, id.toString());
+    return FileRange.open(path, id.toString());
   }
 
   /**

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
@@ -32,7 +30,6 @@ public final class OvaArchive {
   private static final int CHECKSUM_AT = 148;
   private static final int CHECKSUM_BYTES = 8;
   private static final int TYPE_AT = 156;
-  private static final Pattern PAX_RECORD = Pattern.compile("(?m)^[0-9]+ ([^=\\n]+)=(.*)$");
 
   private final FileRange file;
 
@@ -79,16 +76,11 @@ public final class OvaArchive {
         extended.getOrDefault("path", text(header, 0, NAME_BYTES)).replaceFirst("^\\./", "");
     switch (header[TYPE_AT]) {
       case 'x' -> {
-        for (Matcher one = PAX_RECORD.matcher(extension(position, size)); one.find(); ) {
-          if (one.group(1).startsWith("GNU.sparse")) {
-            throw invalid("it has a sparse member");
-          }
-          extended.put(one.group(1), one.group(2));
-        }
+        takePaxRecords(extension(position, size), extended);
         return;
       }
       case 'L' -> {
-        extended.put("path", extension(position, size).replace("\0", ""));
+        extended.put("path", text(extension(position, size), 0, (int) size));
         return;
       }
       case 'g' -> {} // defaults for times and owners
@@ -102,23 +94,47 @@ public final class OvaArchive {
     extended.clear();
   }
 
+  /** Each record is "LENGTH KEY=VALUE\n", and LENGTH counts all its bytes (pax(1p)). */
+  private void takePaxRecords(byte[] records, Map<String, String> extended) {
+    String bytes = new String(records, StandardCharsets.ISO_8859_1);
+    for (int start = 0; start < records.length && records[start] != 0; ) {
+      int blank = bytes.indexOf(' ', start);
+      int equals = bytes.indexOf('=', start);
+      long end = blank < 0 ? -1 : start + number(bytes.substring(start, blank), 10);
+      if (equals < blank
+          || end <= equals + 1
+          || end > records.length
+          || records[(int) end - 1] != '\n') {
+        throw invalid("an extended header is damaged");
+      }
+      String key = bytes.substring(blank + 1, equals);
+      if (key.startsWith("GNU.sparse")) {
+        throw invalid("it has a sparse member");
+      }
+      if (key.equals("path") || key.equals("size")) {
+        extended.put(key, text(records, equals + 1, (int) end - equals - 2));
+      }
+      start = (int) end;
+    }
+  }
+
   private void add(String name, long position, long size) {
     if (name.isEmpty() || name.equals("..") || name.contains("/") || name.contains("\\")) {
       throw invalid("'" + Quoted.of(name) + "' in it is a path, not a file name");
     }
     String key = volumeName(name);
-    FileRange member = new FileRange(file.path(), position, size, file.label() + "/" + key);
+    FileRange member = file.member(position, size, key);
     // macOS adds a "._NAME" with extended attributes for each file.
     if (!name.startsWith("._") && members.putIfAbsent(key, member) != null) {
       throw invalid("it has two files named '" + Quoted.of(key) + "'");
     }
   }
 
-  private String extension(long position, long size) throws IOException {
+  private byte[] extension(long position, long size) throws IOException {
     if (size > MAX_EXTENDED_HEADER_BYTES) {
       throw invalid("an extended header exceeds " + (MAX_EXTENDED_HEADER_BYTES >> 10) + " KiB");
     }
-    return new String(file.read(position, (int) size), StandardCharsets.UTF_8);
+    return file.read(position, (int) size);
   }
 
   /** Sizes of 8 GiB and more are binary in GNU tar's format. */
