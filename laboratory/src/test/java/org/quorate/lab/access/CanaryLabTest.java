@@ -1,5 +1,6 @@
 package org.quorate.lab.access;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.lab.access.Request.get;
 import static org.quorate.lab.access.Request.post;
@@ -241,11 +242,12 @@ class CanaryLabTest {
             String content = name.matches(".*\\.(iso|img)") ? "iso" : "import";
             Answer upload = client.upload(NODE1, "shared", content, name, image);
             search("upload", client, upload.text(), name);
-            System.out.printf(
-                "upload of %s: %s%n", name, upload.succeeded() ? "accepted" : "refused");
-            if (upload.succeeded()) {
-              ownGuest.uses("shared:" + content + "/" + name).forEach(use -> attempt(client, use));
+            if (!upload.succeeded()) {
+              // Earlier versions accepted such uploads, so the image can be on the storage anyway.
+              String directory = content.equals("iso") ? "template/iso/" : "import/";
+              files.write("/mnt/shared/" + directory + name, new String(image, ISO_8859_1));
             }
+            ownGuest.uses("shared:" + content + "/" + name).forEach(use -> attempt(client, use));
           });
     }
     findings.assertNone();

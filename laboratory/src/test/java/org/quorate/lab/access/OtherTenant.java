@@ -9,6 +9,7 @@ import static org.quorate.lab.access.Request.post;
 import static org.quorate.lab.access.Request.put;
 import static org.quorate.lab.access.Tenant.NODE1;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -153,12 +154,20 @@ final class OtherTenant {
     Request backup = post("/nodes/node1/vzdump", "vmid=" + RUNNING, "storage=shared");
     bob.require(backup.with("notes-template=" + metadata("backup notes")));
     root.require(backup.with("vmid=" + REPLICATED, "storage=local"));
+    awaitNextSecond();
     root.require(
         backup.with("protected=1", "notes-template=" + metadata("protected backup's notes")));
+    awaitNextSecond();
     root.require(backup.with("compress=zstd"));
     root.require(
         post("/cluster/backup", "id=" + BACKUP_JOB, "pool=" + POOL, "storage=shared", "enabled=0")
             .with("schedule=yearly", "comment=" + metadata("backup job comment")));
+  }
+
+  /** The backups of a guest are named by the second in which they start. */
+  private void awaitNextSecond() {
+    long now = Instant.now().getEpochSecond();
+    lab.waitFor("the next second", NODE1, () -> Instant.now().getEpochSecond() > now);
   }
 
   private void create(int vmid, String... options) {
