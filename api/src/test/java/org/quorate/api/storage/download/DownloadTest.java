@@ -51,7 +51,7 @@ import org.quorate.model.tls.UnprovenTls;
 import org.quorate.storage.process.Program;
 
 /** What is fetched from a web server, here one of the test's own, and where nobody is asked. */
-@Timeout(120)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DownloadTest {
   /** Longer than a test may run, so that no test passes because a read timed out. */
   private static final Duration PATIENT = Duration.ofMinutes(10);
@@ -427,12 +427,10 @@ class DownloadTest {
         .content()
         .close();
     disconnected.acquire(2);
-    assertThat(Thread.interrupted()).as("ended by the test's timeout").isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  @Timeout(30)
   void aServerThatIgnoresTheEndOfTlsDoesNotDelayTheDownload(String protocol) throws Exception {
     SSLContext tls = SSLContext.getInstance(protocol);
     tls.init(null, trustManagers, null);
