@@ -80,7 +80,7 @@ public final class Backups {
     DirectoryFiles files = at.storages().files(wish.storage());
     VmConfig config = lock(vmid);
     try {
-      String name = new BackupName("qemu", vmid, now) + ".tar";
+      String name = freeName(files, wish.storage(), vmid, now);
       try (Receiving archive = files.receive(Content.BACKUP, name);
           FileChannel channel =
               FileChannel.open(archive.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -100,6 +100,17 @@ public final class Backups {
       }
     } finally {
       Whole.run(() -> unlock(vmid));
+    }
+  }
+
+  /** Names count seconds, and the clock can step back: a backup must not replace an earlier one. */
+  private static String freeName(
+      DirectoryFiles files, StorageId storage, VmId vmid, LocalDateTime now) throws IOException {
+    for (LocalDateTime time = now; ; time = time.plusSeconds(1)) {
+      String name = new BackupName("qemu", vmid, time) + ".tar";
+      if (files.find(new VolumeId(storage, Content.BACKUP.word() + "/" + name)).isEmpty()) {
+        return name;
+      }
     }
   }
 

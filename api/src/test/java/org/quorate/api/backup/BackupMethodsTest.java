@@ -118,6 +118,16 @@ class BackupMethodsTest {
   }
 
   @Test
+  void aSecondBackupInTheSameSecondDoesNotReplaceTheFirst() throws Exception {
+    call(Verb.POST, VZDUMP, Map.of("vmid", "101", "protected", "1", "notes-template", "first"));
+    call(Verb.POST, VZDUMP, Map.of("vmid", "101", "notes-template", "second"));
+    assertThat(dir.resolve("store/dump/vzdump-qemu-101-2026_12_19-18_00_07.tar.notes"))
+        .hasContent("first");
+    assertThat(dir.resolve("store/dump/vzdump-qemu-101-2026_12_19-18_00_08.tar.notes"))
+        .hasContent("second");
+  }
+
+  @Test
   void theOthersAreSavedWhenOneFails() throws Exception {
     Files.delete(dir.resolve("store/images/100/vm-100-disk-0.raw"));
     call(Verb.POST, VZDUMP, Map.of("all", "1"));

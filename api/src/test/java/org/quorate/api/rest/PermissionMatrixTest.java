@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.rest.MatrixAccounts.Account;
 import org.quorate.api.rest.MatrixAccounts.Scope;
 import org.quorate.testing.SharedData;
+import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -105,6 +107,7 @@ class PermissionMatrixTest {
   }
 
   /** The first node answers; the second forwards the calls that name the first. */
+  @Tag(Suite.ACCESS)
   @ParameterizedTest(name = "server {0}")
   @ValueSource(ints = {0, 1})
   void restGivesTheSameAnswers(int server) throws Exception {
