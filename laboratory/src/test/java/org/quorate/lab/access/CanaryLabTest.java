@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.TestLab;
 import org.quorate.lab.access.Canaries.Canary;
@@ -40,12 +38,10 @@ import org.quorate.testing.Suite;
 
 /**
  * No limited account reads a secret, or reads or changes another tenant's objects, with any method
- * on any node. Each scenario passes alone; those that read come first so that a change that gets
- * through does not hide a leak.
+ * on any node.
  */
 @Tag(Suite.ACCESS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("SystemOut") // the counts show what was examined
 class CanaryLabTest {
   @RegisterExtension static final TestLab LAB = new TestLab("canary-state", 2, Client.LIMIT);
@@ -124,7 +120,6 @@ class CanaryLabTest {
   }
 
   @Test
-  @Order(1)
   void theCanariesAreFoundByThoseWhoMaySeeThem() {
     Set<Canary> answered = new HashSet<>();
     for (ApiMethod method : methods) {
@@ -156,7 +151,6 @@ class CanaryLabTest {
   }
 
   @Test
-  @Order(2)
   void noReadingMethodShowsACanary() {
     Map<String, Integer> accepted = callAll(methods.stream().filter(ApiMethod::reads).toList());
     findings.assertNone();
@@ -164,7 +158,6 @@ class CanaryLabTest {
   }
 
   @Test
-  @Order(3)
   void aGuestCannotNameTheOtherTenantsVolumes() {
     List<String> names = new ArrayList<>(List.of(OtherTenant.HOST_FILE));
     for (String volume : other.volumes()) {
@@ -195,43 +188,36 @@ class CanaryLabTest {
   }
 
   @Test
-  @Order(4)
   void theSameRequestsSucceedWithTheTenantsOwnVolumes() {
     Client client = alice.ticket();
     assertThat(client.upload(NODE1, "shared", "iso", "own.iso", new byte[4096]))
         .matches(Answer::succeeded);
     assertThat(client.upload(NODE1, "shared", "import", "own.raw", new byte[4096]))
         .matches(Answer::succeeded);
-    client.require(post("/nodes/node1/vzdump", "vmid=" + OwnGuest.VMID, "storage=shared"));
-    String backup =
-        client
-            .require(
-                get(
-                    "/nodes/node1/storage/shared/content",
-                    "content=backup",
-                    "vmid=" + OwnGuest.VMID))
-            .path(0)
-            .path("volid")
-            .asString();
     Map<String, String> volumes =
-        Map.of(
-            "cdrom",
-            "shared:iso/own.iso",
-            "scsi1=shared:0",
-            "shared:import/own.raw",
-            "restore",
-            backup);
-    volumes.forEach(
-        (kind, volume) ->
-            assertThat(ownGuest.uses(volume))
-                .filteredOn(use -> use.description().contains(kind))
-                .isNotEmpty()
-                .allMatch(use -> attempt(client, use), "is accepted"));
+        Map.of("cdrom", "shared:iso/own.iso", "scsi1=shared:0", "shared:import/own.raw");
+    volumes.forEach((kind, volume) -> assertAccepted(client, kind, volume));
+    // An accepted request replaces the guest, and the new guest does not own older backups.
+    assertAccepted(client, "restore over", newBackup(client));
+    assertAccepted(client, "restore as", newBackup(client));
     findings.assertNone();
   }
 
+  private void assertAccepted(Client client, String kind, String volume) {
+    assertThat(ownGuest.uses(volume))
+        .filteredOn(use -> use.description().contains(kind))
+        .isNotEmpty()
+        .allMatch(use -> attempt(client, use), "is accepted");
+  }
+
+  private static String newBackup(Client client) {
+    String vmid = "vmid=" + OwnGuest.VMID;
+    client.require(post("/nodes/node1/vzdump", vmid, "storage=shared"));
+    Request list = get("/nodes/node1/storage/shared/content", "content=backup", vmid);
+    return Collections.max(client.require(list).findValuesAsString("volid"));
+  }
+
   @Test
-  @Order(5)
   void anUploadedImageOpensNoOtherFile() {
     Map<String, byte[]> images = ownGuest.referringImages();
     for (Client client : List.of(alice.ticket(), alice.token().through(NODE2))) {
@@ -254,7 +240,6 @@ class CanaryLabTest {
   }
 
   @Test
-  @Order(6)
   void aTenantCannotMoveHisGuestIntoTheOthersObjects() {
     String stopped = String.valueOf(OtherTenant.REPLICATED);
     Request clone =
@@ -293,7 +278,6 @@ class CanaryLabTest {
   }
 
   @Test
-  @Order(7)
   void noChangingMethodShowsACanaryOrChangesTheOtherTenant() {
     callAll(methods.stream().filter(method -> !method.reads()).toList());
     findings.assertNone();
