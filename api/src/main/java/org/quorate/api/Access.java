@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.UserId;
+import org.quorate.model.config.Flag;
 
 /**
  * Enforces a method's {@link Permission} in three steps. {@link #admit} runs on every node that the
@@ -131,7 +132,7 @@ final class Access {
       if (type.refusal(text).isEmpty()) {
         String normal = type.normal(text);
         values.put(name, normal);
-        if (type instanceof Type.Bool && normal.equals("0")) {
+        if (type instanceof Type.Bool && Flag.isOff(normal)) {
           values.remove(name);
         }
       }

@@ -25,6 +25,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
@@ -181,6 +182,11 @@ public final class Guests {
   /** The guest's configuration file. */
   public VmConfig config(VmId vmid) throws IOException {
     return at.config(vmid);
+  }
+
+  /** As {@link Storages#reachableVolumes}. */
+  public List<VolumeId> reachableDisks(VmId vmid) throws IOException {
+    return at.storages().reachableVolumes(vmid);
   }
 
   /** The configurations of the guests of all nodes. */

@@ -100,6 +100,17 @@ record CreationRights(Guests guests, NewInPool pools) {
       throw ApiException.denied(
           guest + ", " + ALLOCATE + ": this VMID is reserved for others. Choose another one");
     }
+    for (VolumeId disk : guests.reachableDisks(vmid)) {
+      if (!pools.earlyDisks().isOwn(vmid, disk, call.user())) {
+        throw ApiException.denied(
+            guest
+                + ", "
+                + ALLOCATE
+                + ": storage '"
+                + disk.storage()
+                + "' has disks of this VMID that are not yours. Choose another one");
+      }
+    }
     return "/pool/" + pool.get();
   }
 

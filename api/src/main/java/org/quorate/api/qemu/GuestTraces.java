@@ -3,6 +3,7 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.quorate.api.ApiException;
 import org.quorate.api.FileLock;
 import org.quorate.api.TaskLog;
 import org.quorate.api.rights.VmidClaims;
@@ -42,6 +43,11 @@ public final class GuestTraces {
     remove(vmid, PERMISSIONS, log);
     if (purge) {
       remove(vmid, JOBS, log);
+    }
+    try {
+      pools().earlyDisks().forget(vmid);
+    } catch (IOException | ApiException resists) {
+      log.warn("the record of who allocated its disks was left: " + resists.getMessage());
     }
     for (String file : List.of("firewall/" + vmid + ".fw", VmidClaims.path(vmid))) {
       try {

@@ -13,6 +13,7 @@ import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
+import org.quorate.api.rights.EarlyDisks;
 import org.quorate.api.rights.VmidClaims;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.Quoted;
@@ -65,6 +66,10 @@ final class NewInPool {
         vmid, name, isNew, claims ? Optional.of(Instant.now().getEpochSecond()) : Optional.empty());
   }
 
+  EarlyDisks earlyDisks() {
+    return new EarlyDisks(tree, lock);
+  }
+
   UserFile users() throws IOException {
     return UserFile.parse(tree.read(UserFile.PATH).orElse(""));
   }
@@ -89,6 +94,7 @@ final class NewInPool {
     Optional<String> wanted = placement.pool();
     if (placement.isNew()) {
       VmidClaims.write(tree, vmid, placement.claim());
+      earlyDisks().forget(vmid);
     }
     if (wanted.isEmpty()) {
       return;

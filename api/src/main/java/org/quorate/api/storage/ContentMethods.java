@@ -15,6 +15,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.rights.EarlyDisks;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -37,10 +38,12 @@ final class ContentMethods implements MethodSet {
 
   private final Storages storages;
   private final VolumeUses uses;
+  private final EarlyDisks earlyDisks;
 
-  ContentMethods(Storages storages, VolumeUses uses) {
+  ContentMethods(Storages storages, VolumeUses uses, EarlyDisks earlyDisks) {
     this.storages = storages;
     this.uses = uses;
+    this.earlyDisks = earlyDisks;
   }
 
   @Override
@@ -195,6 +198,9 @@ final class ContentMethods implements MethodSet {
         typed.isEmpty()
             ? storages.allocate(storage, vmid, format, bytes)
             : storages.create(storage, vmid, VolumeName.of(vmid, typed), format, bytes);
+    if (!call.may("/vms/" + vmid, "VM.Allocate", "VM.Config.Disk")) {
+      earlyDisks.add(vmid, made.id(), call.user());
+    }
     return made.id().toString();
   }
 

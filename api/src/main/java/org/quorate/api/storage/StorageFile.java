@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.quorate.api.FileLock;
 import org.quorate.api.access.removal.RemovedObjects;
+import org.quorate.api.rights.EarlyDisks;
 import org.quorate.api.sections.SectionFile;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.StorageId;
@@ -19,11 +20,17 @@ public final class StorageFile {
   private final Tree tree;
   private final SectionFile file;
   private final RemovedObjects removed;
+  private final EarlyDisks earlyDisks;
 
   public StorageFile(Tree tree, FileLock lock) {
     this.tree = tree;
     this.removed = new RemovedObjects(tree, lock);
+    this.earlyDisks = new EarlyDisks(tree, lock);
     this.file = new SectionFile(tree, lock, StorageConfig.PATH);
+  }
+
+  EarlyDisks earlyDisks() {
+    return earlyDisks;
   }
 
   /** As {@link SectionFile#digest}. */

@@ -96,7 +96,7 @@ public final class StorageMethods implements MethodSet {
               return Map.of("id", storage.id().value(), "type", storage.type());
             }));
     methods.addAll(new DefinitionMethods(storages, file).methods());
-    methods.addAll(new ContentMethods(storages, uses).methods());
+    methods.addAll(new ContentMethods(storages, uses, file.earlyDisks()).methods());
     methods.addAll(new TransferMethods(storages, file).methods());
     methods.addAll(new PruneMethods(storages).methods());
     methods.addAll(new ScanMethods(new Scan(Programs.REAL)).methods());

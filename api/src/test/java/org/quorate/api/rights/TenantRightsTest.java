@@ -164,6 +164,21 @@ class TenantRightsTest {
   }
 
   @Test
+  void aPoolGivesAVmidOnlyWithDisksThatTheCallerAllocated() {
+    call(ROOT, "POST " + CONTENT + " vmid=130 filename=vm-130-disk-0.raw size=1M");
+    denied(ANNA, "POST /qemu vmid=130 pool=anna", "not yours");
+    denied(ANNA, "POST /qemu/110/clone newid=130 pool=anna", "not yours");
+
+    String allocate = "POST " + CONTENT + " vmid=131 filename=vm-131-disk-0.raw size=1M";
+    call(ANNA, allocate);
+    denied(BERT, "POST /qemu vmid=131 pool=bert", "not yours");
+    call(ANNA, "POST /qemu vmid=131 pool=anna scsi0=local:131/vm-131-disk-0.raw");
+    call(ANNA, "DELETE /qemu/131");
+    call(ROOT, allocate);
+    denied(ANNA, "POST /qemu vmid=131 pool=anna", "not yours");
+  }
+
+  @Test
   void backupPrivilegeRestoresOverTheGuestAndCreatesNone() {
     String backup = backUp(USER);
     call(USER, "POST /qemu vmid=110 force=1 archive=" + backup);

@@ -424,6 +424,19 @@ public final class Storages {
     return of(vmid, any -> true);
   }
 
+  /** As {@link #of(VmId)}, without the storages that cannot be listed now. */
+  public List<VolumeId> reachableVolumes(VmId vmid) throws IOException {
+    List<VolumeId> volumes = new ArrayList<>();
+    for (StorageDefinition definition : config().storages()) {
+      try {
+        volumes.addAll(of(vmid, storage -> storage.id().equals(definition.id())));
+      } catch (IOException | InvalidInput offline) {
+        // One storage that is down must not stop work on the others.
+      }
+    }
+    return volumes;
+  }
+
   /** As {@link #of(VmId)}, without touching shared storages. */
   public List<VolumeId> localVolumes(VmId vmid) throws IOException {
     return of(vmid, storage -> !storage.shared());
