@@ -213,7 +213,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
         && !cdrom()
         && newDisk().isPresent()
         && fresh.matches()
-        && (fresh.group(2).equals("0") || !bus.isGuests());
+        && (Double.parseDouble(fresh.group(2)) == 0 || !bus.isGuests());
   }
 
   private DiskSize size(String gibibytes) {
