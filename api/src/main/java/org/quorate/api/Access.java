@@ -168,7 +168,7 @@ final class Access {
         case Permission.AnyOf(var rules) -> anyOf(rules);
         case Permission.IfGiven(var parameters, var rule) -> {
           if (parameters.stream().anyMatch(values::containsKey)) {
-            require(rule);
+            requireFor(parameters.stream().filter(values::containsKey).toList(), rule);
           }
         }
         case Permission.RootParameters(var parameters) -> {
@@ -183,6 +183,13 @@ final class Access {
           }
         }
       }
+    }
+
+    private void requireFor(List<String> given, Permission rule) throws IOException {
+      if (rule instanceof Permission.RootOnly) {
+        throw ApiException.denied("only root@pam may set '" + given.getFirst() + "'");
+      }
+      require(rule);
     }
 
     private void on(Permission.On on) {

@@ -103,7 +103,7 @@ record PathTemplate(List<String> segments) {
       // URLDecoder reads '+' as a space, which is right for forms only.
       return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {
-      throw new ApiException(400, "The path is not percent-encoded correctly");
+      throw new ApiException(400, "The path is not percent-encoded correctly: write % as %25");
     }
   }
 }

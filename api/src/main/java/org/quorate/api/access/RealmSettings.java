@@ -84,7 +84,9 @@ final class RealmSettings {
             "sslversion",
             Type.oneOf("tlsv1", "tlsv1_1", "tlsv1_2", "tlsv1_3"),
             "Kept; the newest version that both have is used, 1.2 at least")
-        .notHere("users set up second factors themselves: see /access/tfa", "tfa")
+        .notHere(
+            "to require a second factor, enroll the realm's users and then add 'tfa type=oath' to its section in /etc/pve/domains.cfg",
+            "tfa")
         .optional("check-connection", Type.BOOLEAN, "Refuse it when the server does not answer")
         .optional("domain", Type.matching("[A-Za-z0-9.-]{1,255}"), "For ad: its domain")
         .optional("base_dn", LINE, "Where users are looked for")

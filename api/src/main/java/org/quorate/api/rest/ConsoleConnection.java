@@ -17,10 +17,16 @@ import org.slf4j.LoggerFactory;
 final class ConsoleConnection implements ServerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleConnection.class);
 
+  /** How long a silent client of a disabled user can go on watching. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
+
   private final ConnectionContext browser;
   private final ConsoleEnd console;
 
-  /** Asked before each frame of the client: a user who is disabled loses the open console too. */
+  /**
+   * Asked before each frame of the client, and regularly: a user who is disabled loses the open
+   * console too.
+   */
   private final BooleanSupplier lockedOut;
 
   ConsoleConnection(ConnectionContext browser, ConsoleEnd console, BooleanSupplier lockedOut) {
@@ -32,12 +38,13 @@ final class ConsoleConnection implements ServerConnection {
   @Override
   public void handle(Limit limit) throws InterruptedException {
     Thread shown = Thread.ofVirtual().name("console").start(this::show);
+    Thread watch = Thread.ofVirtual().name("console-account").start(this::watchAccount);
     try (console) {
       boolean open = true;
       while (open) {
         Frames.Frame frame = Frames.read(count -> browser.dataReader().readBytes(count));
         if (lockedOut.getAsBoolean()) {
-          write(Frames.CLOSE, new byte[] {3, (byte) 0xf0}); // 1008: policy violation
+          refuse();
           break;
         }
         switch (frame.kind()) {
@@ -57,8 +64,38 @@ final class ConsoleConnection implements ServerConnection {
       LOG.debug("console closed: {}", over.getMessage());
     } catch (RuntimeException gone) {
       LOG.debug("console closed by its client: {}", gone.getMessage()); // Helidon's way to say so
+    } finally {
+      watch.interrupt();
     }
     shown.join(Duration.ofSeconds(1));
+  }
+
+  private void watchAccount() {
+    try {
+      do {
+        Thread.sleep(CHECK_INTERVAL);
+      } while (!isLockedOut());
+      try (console) {
+        refuse();
+      }
+    } catch (IOException | UncheckedIOException over) {
+      LOG.debug("console closed: {}", over.getMessage());
+    } catch (InterruptedException ended) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** A console that only shows output survives a restart of quorate-clusterfs. */
+  private boolean isLockedOut() {
+    try {
+      return lockedOut.getAsBoolean();
+    } catch (ApiException unreadable) {
+      return false;
+    }
+  }
+
+  private void refuse() {
+    write(Frames.CLOSE, new byte[] {3, (byte) 0xf0}); // 1008: policy violation
   }
 
   private void show() {

@@ -2,14 +2,19 @@ package org.quorate.api.rights;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights.Use;
 import org.quorate.api.rights.VolumeRights.Written;
+import org.quorate.model.StorageId;
+import org.quorate.storage.Content;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.Reference;
 
 /** The permission rules of methods that name volumes; {@link VolumeRights} decides. */
 public record StorageRights(Storages storages) {
@@ -55,6 +60,34 @@ public record StorageRights(Storages storages) {
         "the right to import from the [volume](access.md#volumes)",
         volume,
         written -> new Use.Import());
+  }
+
+  /** An upload replaces the file of its name, and so changes the guests that use that file. */
+  public Permission upload() {
+    return Permission.on(STORAGE, "Datastore.AllocateTemplate")
+        .and(
+            Permission.guarded(
+                "to replace an image that guests use: VM.Config.CDROM on them, or Datastore.Allocate",
+                this::requireReplacement));
+  }
+
+  private void requireReplacement(Call call) throws IOException {
+    Optional<Content> content = call.optional("content").flatMap(Content::of);
+    String path = "/storage/" + call.path("storage");
+    if (content.isEmpty() || call.may(path, VolumeRights.ALLOCATE)) {
+      return;
+    }
+    VolumeId volume =
+        storages
+            .files(new StorageId(call.path("storage")))
+            .volume(content.get(), call.string("filename"));
+    for (Reference use : storages.usage().of(volume)) {
+      if (!call.may("/vms/" + use.guest(), "VM.Config.CDROM")) {
+        throw ApiException.denied(
+            "%s, %s: another guest uses '%s'. Choose another file name"
+                .formatted(path, VolumeRights.ALLOCATE, volume));
+      }
+    }
   }
 
   /** For methods that read or change one backup. */

@@ -64,7 +64,7 @@ final class TransferMethods implements MethodSet {
                         .required("filename", Type.text(255), "The file, as the form's last part")
                         .notHere("the file comes as the form's last part", "tmpfilename"))
                 .build(),
-            Permission.on("/storage/{storage}", "Datastore.AllocateTemplate"),
+            new StorageRights(storages).upload(),
             this::upload),
         new Method(
             Verb.POST,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -125,6 +126,10 @@ class BackupMethodsTest {
         .hasContent("first");
     assertThat(dir.resolve("store/dump/vzdump-qemu-101-2026_12_19-18_00_08.tar.notes"))
         .hasContent("second");
+    assertThat(
+            Files.getPosixFilePermissions(
+                dir.resolve("store/dump/vzdump-qemu-101-2026_12_19-18_00_08.tar")))
+        .doesNotContain(PosixFilePermission.OTHERS_READ);
   }
 
   @Test

@@ -166,6 +166,16 @@ class ConsoleTest {
   }
 
   @Test
+  void aDisabledUserLosesASilentConsoleToo() throws Exception {
+    Console console =
+        beta.consoles.promise(GUEST, UserId.ROOT, new Shown.Screen(dir.resolve("screen")));
+    var unused = open(alpha, console);
+    Files.writeString(dir.resolve("pve/user.cfg"), "user:root@pam:0:0::::::\n");
+    assertThat(next()).startsWith("closed");
+    console.ended().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  @Test
   void aConsoleThatCannotBeOpenedEnds() {
     Console console =
         beta.consoles.promise(GUEST, UserId.ROOT, new Shown.Screen(dir.resolve("missing")));

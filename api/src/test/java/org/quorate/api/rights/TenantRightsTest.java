@@ -29,6 +29,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.access.AclMethods;
 import org.quorate.api.access.GroupMethods;
 import org.quorate.api.access.PveRealm;
+import org.quorate.api.access.RoleMethods;
 import org.quorate.api.access.UserMethods;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.backup.BackupMethods;
@@ -102,6 +103,7 @@ class TenantRightsTest {
                 new PoolMethods(users, call -> List.of()),
                 new AclMethods(users),
                 new GroupMethods(users),
+                new RoleMethods(users),
                 new UserMethods(users, new PveRealm(users))),
             users);
     call(ANNA, "POST /qemu vmid=110 pool=anna scsi0=local:0.01 net0=virtio,bridge=vmbr0,tag=10");
@@ -176,6 +178,21 @@ class TenantRightsTest {
     call(ANNA, "DELETE /qemu/131");
     call(ROOT, allocate);
     denied(ANNA, "POST /qemu vmid=131 pool=anna", "not yours");
+  }
+
+  @Test
+  void anUploadReplacesNoImageOfAnotherTenantsGuest() throws IOException {
+    Path images = Files.createDirectories(dir.resolve("store/template/iso"));
+    Files.writeString(images.resolve("a_b.iso"), "image");
+    call(ANNA, "PUT /qemu/110/config ide2=local:iso/a_b.iso,media=cdrom");
+    call(ROOT, "POST /access/roles roleid=Upload privs=Datastore.AllocateTemplate");
+    call(ROOT, "PUT /access/acl path=/storage/local users=anna@pve,bert@pve roles=Upload");
+    String upload = "POST /storage/local/upload content=iso filename=x/a?b.iso";
+    denied(BERT, upload, "another guest uses");
+    // She is let through to the handler, which misses the file itself.
+    assertThatThrownBy(() -> call(ANNA, upload))
+        .isInstanceOfSatisfying(
+            ApiException.class, e -> assertThat(e.errors()).containsKey("filename"));
   }
 
   @Test

@@ -14,7 +14,7 @@ public final class Qmrestore implements Program {
     return ApiCommand.of("qmrestore", Verb.POST, "/nodes/{node}/qemu")
         .described("Make a VM from a backup.")
         .arguments("archive", "vmid")
-        .offering("force", "storage", "unique", "start")
+        .offering("force", "storage", "unique", "start", "pool")
         .converted("archive", Qmrestore::archive)
         .example("qmrestore local:backup/vzdump-qemu-100-2026_12_19-18_00_00.tar 101 --unique 1")
         .example("qmrestore /var/lib/vz/dump/vzdump-qemu-100-2026_12_19-18_00_00.tar 100 --force 1")

@@ -156,11 +156,11 @@ public final class DirectoryFiles {
   }
 
   /**
-   * Begins to take a file in.
+   * The volume that {@link #receive} would write.
    *
    * @param name as the sender has it; what cannot stand in a volume's name becomes '_'
    */
-  public Receiving receive(Content content, String name) throws IOException {
+  public VolumeId volume(Content content, String name) {
     String file = name.replaceFirst("^.*[/\\\\]", "").replaceAll("[^A-Za-z0-9_.+-]", "_");
     if (!content.takes(file) || file.startsWith(".") || file.length() > MAX_NAME) {
       throw new InvalidInput(
@@ -170,8 +170,13 @@ public final class DirectoryFiles {
               + content.word()
               + "': see its ending");
     }
+    return new VolumeId(definition.id(), content.word() + "/" + file);
+  }
+
+  /** Begins to take a file in, as the {@link #volume} of that name. */
+  public Receiving receive(Content content, String name) throws IOException {
+    VolumeId id = volume(content, name);
     requireContent(content);
-    VolumeId id = new VolumeId(definition.id(), content.word() + "/" + file);
     Root.require(definition);
     Path path = path(id);
     if (Files.exists(path)) {

@@ -12,10 +12,14 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.ImportVolumes;
 
@@ -58,7 +62,14 @@ public final class Receiving implements Closeable {
         id,
         target,
         hidden,
-        FileChannel.open(hidden, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+        FileChannel.open(
+            hidden, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode(id)));
+  }
+
+  /** A backup holds a guest's disks, and like them is not for every account of the host. */
+  private static FileAttribute<?> mode(VolumeId id) {
+    String mode = id.content() == Content.BACKUP ? "rw-r-----" : "rw-rw-rw-";
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
   }
 
   private static String host() {

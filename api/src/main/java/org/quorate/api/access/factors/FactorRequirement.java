@@ -74,6 +74,7 @@ public sealed interface FactorRequirement {
   }
 
   private static FactorRequirement notCheckable() {
-    return new Unsatisfiable("the user's second factor is one of Proxmox VE: add a new one");
+    return new Unsatisfiable(
+        "the user's second factor is one of Proxmox VE: add a new one with 'pveum user tfa add', or clear the user's 'keys'");
   }
 }
