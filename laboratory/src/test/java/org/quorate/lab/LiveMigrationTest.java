@@ -312,6 +312,7 @@ class LiveMigrationTest {
   private boolean killDaemon(boolean source, TaskPhase phase, int delayMs) throws Exception {
     LabNode from = host();
     LabNode to = other(from);
+    long copies = copies();
     Optional<HeldTask> task = HeldTask.start(LAB, from, migrate(to), phase, delayMs);
     if (task.isPresent()) {
       FAULTS.kill(source ? from : to, "quorate-api");
@@ -325,6 +326,9 @@ class LiveMigrationTest {
     waitForOneQemu();
     waitFor("a guest that runs", () -> GUEST.host().isPresent());
     assertTheSameGuestRunsOnce();
+    // A restarted daemon frees the source's disk in its next cleanup, and refuses a way back
+    // before.
+    waitFor("no leftover copy of the local disk", () -> copies() <= copies);
     return task.isPresent();
   }
 
