@@ -3,16 +3,13 @@ package org.quorate.fencing.agent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -36,43 +33,21 @@ final class AgentOptions {
   static final Pattern SECRETS =
       Pattern.compile(".*(pass|secret|key|kg|community|token|identity).*");
 
-  /** Agents of one family: they call ipmitool and would put the password in its arguments. */
-  static final Set<String> IPMI =
+  /** These agents remember the first outlet: of a list they switch and read only that one. */
+  private static final Set<String> SINGLE_OUTLET =
       Set.of(
-          "fence_ipmilan",
-          "fence_ipmilanplus",
-          "fence_idrac",
-          "fence_imm",
-          "fence_ilo3",
-          "fence_ilo4",
-          "fence_ilo5");
-
-  /**
-   * {@code -E}: password from the environment, {@code -K}: Kg key; the last one given counts. The
-   * key may hold any byte but NUL and comes with each as an octal escape.
-   */
-  private static final String WRAPPER =
-      """
-      #!/bin/sh
-      if [ -n "$KG_OCTAL" ]; then
-        IPMI_KGKEY=$(printf "${KG_OCTAL}x")
-        export IPMI_KGKEY="${IPMI_KGKEY%x}"
-        unset KG_OCTAL
-        exec ipmitool "$@" -E -K
-      fi
-      exec ipmitool "$@" -E
-      """;
-
-  /** At most 20 octets (IPMI 2.0), none of which is NUL before the zeros at the end. */
-  private static final Pattern KG_KEY =
-      Pattern.compile("(?:(?!00)[0-9A-Fa-f]{2}){1,20}(?:00){0,19}");
+          "fence_apc_snmp",
+          "fence_eaton_snmp",
+          "fence_ipdu",
+          "fence_lindypdu",
+          "fence_tripplite_snmp");
 
   private final Path secrets;
-  private final Path run;
+  private final HelperPrograms helpers;
 
-  AgentOptions(Path secrets, Path run) {
+  AgentOptions(Path secrets, HelperPrograms helpers) {
     this.secrets = secrets;
-    this.run = run;
+    this.helpers = helpers;
   }
 
   /** Both may hold a secret: never logged. */
@@ -88,14 +63,13 @@ final class AgentOptions {
     Map<String, String> options = new LinkedHashMap<>(device.options());
     Map<String, String> environment = new TreeMap<>(ENVIRONMENT);
     refuse(options);
+    refuseOutletList(device);
     options.remove(QUIET);
     String file = options.remove(PASSWORD_FILE);
     if (file != null) {
       options.put("password", secret(file));
     }
-    if (IPMI.contains(device.agent()) && !options.containsKey("ipmitool_path")) {
-      hide(options, environment);
-    }
+    helpers.hideSecrets(device.agent(), options, environment);
     StringBuilder input = new StringBuilder();
     options.forEach((key, value) -> input.append(key).append('=').append(kept(value)).append('\n'));
     input.append("action=").append(action.name().toLowerCase(Locale.ROOT)).append('\n');
@@ -111,34 +85,18 @@ final class AgentOptions {
     }
   }
 
-  /** Takes the secrets that the agent would give to ipmitool as arguments. */
-  private void hide(Map<String, String> options, Map<String, String> environment)
-      throws IOException {
-    String password = first(options, "password", "passwd");
-    if (password != null) {
-      environment.put("IPMI_PASSWORD", password);
-      options.keySet().removeAll(Set.of("password", "passwd"));
-      options.put("ipmitool_path", wrapper().toString());
+  private static void refuseOutletList(FenceSwitch device) {
+    Map<String, String> options = device.options();
+    String separator =
+        options.getOrDefault("plug_separator", options.getOrDefault("plug-separator", ","));
+    for (String key : List.of("plug", "port")) {
+      String outlets = options.getOrDefault(key, "");
+      if (SINGLE_OUTLET.contains(device.agent()) && outlets.contains(separator)) {
+        throw new InvalidInput(
+            "%s would switch only the first outlet of '%s': write one connect line for each outlet"
+                .formatted(device.agent(), Quoted.of(outlets)));
+      }
     }
-    String key = first(options, "hexadecimal_kg", "hexadecimal-kg");
-    if (password != null && key != null && KG_KEY.matcher(key).matches()) {
-      environment.put("KG_OCTAL", octal(key));
-      options.keySet().removeAll(Set.of("hexadecimal_kg", "hexadecimal-kg"));
-    }
-  }
-
-  private static @Nullable String first(Map<String, String> options, String key, String alias) {
-    String value = options.get(key);
-    return value == null ? options.get(alias) : value;
-  }
-
-  /** Without the zeros at its end, which fill a short key up anyway. */
-  private static String octal(String hexadecimal) {
-    StringBuilder escapes = new StringBuilder();
-    for (byte octet : HexFormat.of().parseHex(hexadecimal.replaceFirst("(?:00)+$", ""))) {
-      escapes.append(String.format(Locale.ROOT, "\\%03o", octet & 0xff));
-    }
-    return escapes.toString();
   }
 
   /**
@@ -164,26 +122,9 @@ final class AgentOptions {
     return FileText.of(ReadLimit.DEFAULT.readBytes(path)).text().lines().findFirst().orElse("");
   }
 
-  /** Written anew when missing, since /run is empty after each boot, and after an update. */
-  private synchronized Path wrapper() throws IOException {
-    Path wrapper = run.resolve("ipmitool-with-environment");
-    if (!Files.isExecutable(wrapper) || !ReadLimit.DEFAULT.readString(wrapper).equals(WRAPPER)) {
-      Files.createDirectories(run);
-      Path fresh =
-          Files.createTempFile(
-              run,
-              "ipmitool",
-              "",
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      Files.writeString(fresh, WRAPPER);
-      Files.move(fresh, wrapper, StandardCopyOption.ATOMIC_MOVE);
-    }
-    return wrapper;
-  }
-
-  /** A line of the agent's output without the device's secrets. */
-  String masked(String line, FenceSwitch device) {
-    String shown = line;
+  /** The agent's output without the device's secrets. */
+  String masked(String output, FenceSwitch device) {
+    String shown = output;
     for (Map.Entry<String, String> option : device.options().entrySet()) {
       if (SECRETS.matcher(option.getKey()).matches() && !option.getValue().isEmpty()) {
         shown = shown.replace(option.getValue(), "***");

@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs fence agents by their common interface: options as {@code key=value} lines on standard
- * input, so that no secret stands in an argument list; the exit code is the answer ("off": 0 done;
- * "status": 0 on, 2 off). An agent whose "off" proves nothing is not run. Each run has a thread of
- * its own.
+ * input, so that no secret stands in an argument list; the exit code is the answer ("off" and "on":
+ * 0 done; "status": 0 on, 2 off). An agent whose "off" proves nothing is not run. Each run has a
+ * thread of its own.
  */
 public final class AgentRunner {
   private static final Logger LOG = LoggerFactory.getLogger(AgentRunner.class);
@@ -56,6 +56,7 @@ public final class AgentRunner {
   private static final byte[] PYTHON = "#!/usr/bin/python3".getBytes(StandardCharsets.US_ASCII);
 
   private final Path agents;
+  private final HelperPrograms helpers;
   private final AgentOptions options;
   private final ReadyAgents readyAgents;
   private final IpmiSessions sessions;
@@ -69,11 +70,18 @@ public final class AgentRunner {
   /**
    * @param agents where the programs are: {@code /usr/sbin}
    * @param secrets where a {@code password_file} is looked up: {@code /etc/pve/priv}
-   * @param run a directory only root can write: {@code /run/quorate}
+   * @param run a directory in memory that only root can write: {@code /run/quorate}; may be mounted
+   *     {@code noexec}
    */
   public AgentRunner(Path agents, Path secrets, Path run) {
+    this(agents, secrets, run, HelperPrograms.installed());
+  }
+
+  /** With the helper scripts in another directory than the installation's {@code libexec}. */
+  public AgentRunner(Path agents, Path secrets, Path run, Path libexec) {
     this.agents = agents;
-    this.options = new AgentOptions(secrets, run);
+    this.helpers = new HelperPrograms(libexec, run);
+    this.options = new AgentOptions(secrets, helpers);
     this.readyAgents = new ReadyAgents(options, this::launch);
     this.sessions = new IpmiSessions(options);
   }
@@ -133,7 +141,8 @@ public final class AgentRunner {
   /**
    * Starts an agent.
    *
-   * @param timeout the agent is killed then; the outcome is unknown
+   * @param timeout for the whole run, see {@link AgentTimeout}; the agent is killed then, and the
+   *     outcome is unknown
    * @param end called exactly once, also when the agent could not be started; after a cancellation
    *     with "unknown"
    */
@@ -157,17 +166,21 @@ public final class AgentRunner {
       AtomicReference<@Nullable Process> process,
       CompletableFuture<Void> cancelled) {
     long began = System.nanoTime();
+    long deadline = began + timeout.toNanos();
     AgentSaid said = AgentSaid.UNKNOWN;
     String detail;
     try {
       judge(device.agent(), timeout, process);
-      said = hasSession(device) ? sessions.ask(device, action, cancelled) : said;
+      said = hasSession(device) ? sessions.ask(device, action, deadline, cancelled) : said;
       if (said != AgentSaid.UNKNOWN) {
         detail = "IPMI session: power is " + said.name().toLowerCase(Locale.ROOT);
         return new AgentResult(said, detail, Duration.ofNanos(System.nanoTime() - began));
       }
       if (cancelled.isDone()) {
         throw new CancellationException();
+      }
+      if (deadline - System.nanoTime() <= 0) {
+        throw new IOException(timedOut(device, action, timeout));
       }
       AgentOptions.Prepared prepared = options.prepare(device, action);
       Process ready = readyAgents.take(device, prepared);
@@ -180,12 +193,12 @@ public final class AgentRunner {
         throw new CancellationException();
       }
       AgentOutput output = AgentOutput.of(agent);
-      if (agent.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (agent.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         String text = output.text();
         said = meaning(action, agent.exitValue(), text);
-        detail = "exit code " + agent.exitValue() + lastLine(text, device);
+        detail = "exit code " + agent.exitValue() + message(said, text, device);
       } else {
-        detail = "no end within " + timeout.toMillis() + " ms";
+        detail = timedOut(device, action, timeout);
       }
     } catch (IOException | UncheckedIOException | InvalidInput failed) {
       detail = String.valueOf(failed.getMessage());
@@ -201,6 +214,7 @@ public final class AgentRunner {
   private static AgentSaid meaning(FenceAction action, int exitCode, String output) {
     return switch (action) {
       case OFF -> exitCode == 0 ? AgentSaid.OFF : AgentSaid.UNKNOWN;
+      case ON -> exitCode == 0 ? AgentSaid.ON : AgentSaid.UNKNOWN;
       case STATUS ->
           switch (exitCode) {
             case STATUS_ON -> AgentSaid.ON;
@@ -285,19 +299,26 @@ public final class AgentRunner {
     return process;
   }
 
-  private String lastLine(String output, FenceSwitch device) {
-    return output
-        .lines()
-        .filter(line -> !line.isBlank())
-        .reduce((earlier, later) -> later)
-        .map(line -> ": " + Quoted.of(options.masked(line, device)))
-        .orElse("");
+  private String message(AgentSaid said, String output, FenceSwitch device) {
+    String masked = options.masked(output, device);
+    Optional<String> message =
+        said == AgentSaid.UNKNOWN
+            ? helpers.missing(device).or(() -> AgentMessage.ofFailure(masked))
+            : AgentMessage.ofSuccess(masked);
+    return message.map(text -> ": " + text).orElse("");
+  }
+
+  private static String timedOut(FenceSwitch device, FenceAction action, Duration timeout) {
+    return "%s did not complete '%s' within %d ms: check that the device is reachable"
+        .formatted(device.agent(), action.name().toLowerCase(Locale.ROOT), timeout.toMillis());
   }
 
   private static void kill(@Nullable Process process) {
     if (process != null && process.isAlive()) {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      // The agent first: it would go on to its next step when a child ends.
+      List<ProcessHandle> children = process.descendants().toList();
       process.destroyForcibly();
+      children.forEach(ProcessHandle::destroyForcibly);
     }
   }
 }

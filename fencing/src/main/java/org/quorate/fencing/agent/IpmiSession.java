@@ -11,10 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.quorate.fencing.ledger.AgentSaid;
 import org.quorate.fencing.ledger.FenceAction;
+import org.quorate.model.config.Flag;
 
 /**
  * One login to a BMC, kept by ipmitool(1), which reads its commands from a pipe. The IPMI agents
@@ -22,13 +23,25 @@ import org.quorate.fencing.ledger.FenceAction;
  * to that question: after a late one, or one that is not understood, nothing more is asked.
  */
 final class IpmiSession implements AutoCloseable {
-  /** After this the agent is asked, which has more patience and tells the reason. */
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  /** ipmitool repeats a lost request within this time. After it the agent takes over. */
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
-  /** Power that is not off by then is waited for by the agent. */
-  private static final int LOOKS = 10;
+  /** Without {@code cipher} ipmitool first asks for the suites: 14 s where the BMC ignores that. */
+  private static final Duration NEGOTIATION_LIMIT = Duration.ofSeconds(16);
 
-  private static final Duration LOOK_GAP = Duration.ofMillis(100);
+  /** Between two queries while the power changes: a tenth of the time so far, at least this. */
+  private static final Duration POLL_GAP_MIN = Duration.ofMillis(100);
+
+  /** ipmitool is killed if it has not logged out by then; it gives a silent BMC up after 20 s. */
+  private static final long LOGOUT_LIMIT_SECONDS = 30;
+
+  /** A logout is one request. */
+  private static final long LOGOUT_WAIT_MS = 200;
+
+  /** The agents whose default is {@code lanplus=1}. */
+  private static final Set<String> LANPLUS =
+      Set.of("fence_ipmilanplus", "fence_ilo3", "fence_ilo4", "fence_ilo5");
+
   private static final int LINES_MAX = 16;
 
   /** The agents' options that are ipmitool's. A device with others is left to its agent. */
@@ -56,7 +69,13 @@ final class IpmiSession implements AutoCloseable {
 
   private final Process process;
   private final BlockingQueue<String> lines = new ArrayBlockingQueue<>(LINES_MAX);
-  private final long beganNanos = System.nanoTime();
+  private final long loginDeadlineNanos;
+
+  /** Orders sending against {@link #close}, which must not wait for {@link #ask}. */
+  private final Object input = new Object();
+
+  /** Set from sending "off" or "on" until the BMC has answered it. */
+  private volatile boolean switching;
 
   /** Set when the answer to the question that began the session was read. */
   private boolean loggedIn;
@@ -67,8 +86,8 @@ final class IpmiSession implements AutoCloseable {
   /** Whether a session does all that the device's agent would. */
   static boolean standsFor(FenceSwitch device) {
     Map<String, String> options = device.options();
-    return AgentOptions.IPMI.contains(device.agent())
-        && "1".equals(options.get("lanplus"))
+    return HelperPrograms.IPMI.contains(device.agent())
+        && Flag.isOn(options.getOrDefault("lanplus", Flag.text(LANPLUS.contains(device.agent()))))
         && "0".equals(options.get("power_wait"))
         && options.containsKey("ip") != options.containsKey("ipaddr")
         && options.keySet().stream()
@@ -98,6 +117,8 @@ final class IpmiSession implements AutoCloseable {
     builder.environment().clear();
     builder.environment().put("IPMI_PASSWORD", "");
     builder.environment().putAll(environment);
+    Duration login = device.options().containsKey("cipher") ? ANSWER_LIMIT : NEGOTIATION_LIMIT;
+    loginDeadlineNanos = System.nanoTime() + login.toNanos();
     process = builder.start();
     Thread.ofPlatform().daemon().name("ipmi " + device.name()).start(this::read);
     send("status");
@@ -116,46 +137,64 @@ final class IpmiSession implements AutoCloseable {
     close();
   }
 
-  /** Does what the agent would; unknown when that has to be asked after all. */
-  synchronized AgentSaid ask(FenceAction action, BooleanSupplier cancelled)
-      throws InterruptedException {
+  /**
+   * Does what the agent would. After "off" or "on" the BMC is polled for as long as it answers.
+   *
+   * @param deadlineNanos of {@link System#nanoTime}
+   * @return unknown after any failure; the session is closed then
+   */
+  synchronized AgentSaid ask(FenceAction action, long deadlineNanos) throws InterruptedException {
     AgentSaid said = AgentSaid.UNKNOWN;
     try {
       if (!loggedIn) {
-        var old = power(answer(beganNanos));
+        var old =
+            power(answer(Duration.ofNanos(loginDeadlineNanos - System.nanoTime()), deadlineNanos));
         loggedIn = true;
       }
-      AgentSaid now = status();
-      said = action == FenceAction.OFF && now == AgentSaid.ON ? switchOff(cancelled) : now;
+      said =
+          switch (action) {
+            case STATUS -> status(deadlineNanos);
+            case OFF -> switchTo(AgentSaid.OFF, "off", deadlineNanos);
+            case ON -> switchTo(AgentSaid.ON, "on", deadlineNanos);
+          };
       return said;
     } catch (IOException failed) {
       return said;
     } finally {
       if (said == AgentSaid.UNKNOWN) {
-        abort();
+        close();
       }
     }
   }
 
-  private AgentSaid switchOff(BooleanSupplier cancelled) throws IOException, InterruptedException {
-    if (cancelled.getAsBoolean()) {
+  private AgentSaid switchTo(AgentSaid wanted, String word, long deadlineNanos)
+      throws IOException, InterruptedException {
+    if (status(deadlineNanos) == wanted) {
+      return wanted;
+    }
+    synchronized (input) {
+      send(word);
+      switching = true;
+    }
+    if (!answer(ANSWER_LIMIT, deadlineNanos).startsWith("Chassis Power Control:")) {
       return AgentSaid.UNKNOWN;
     }
-    send("off");
-    if (answer(System.nanoTime()).startsWith("Chassis Power Control:")) {
-      for (int look = 0; look < LOOKS; look++) {
-        if (status() == AgentSaid.OFF) {
-          return AgentSaid.OFF;
-        }
-        Thread.sleep(LOOK_GAP);
-      }
+    switching = false;
+    long began = System.nanoTime();
+    while (status(deadlineNanos) != wanted) {
+      long now = System.nanoTime();
+      long gap = Math.max(POLL_GAP_MIN.toNanos(), (now - began) / 10);
+      TimeUnit.NANOSECONDS.sleep(Math.min(gap, deadlineNanos - now));
     }
-    return AgentSaid.UNKNOWN;
+    return wanted;
   }
 
-  private AgentSaid status() throws IOException, InterruptedException {
+  private AgentSaid status(long deadlineNanos) throws IOException, InterruptedException {
+    if (deadlineNanos - System.nanoTime() <= 0) {
+      throw new IOException("timed out");
+    }
     send("status");
-    return power(answer(System.nanoTime()));
+    return power(answer(ANSWER_LIMIT, deadlineNanos));
   }
 
   private static AgentSaid power(String line) throws IOException {
@@ -167,40 +206,57 @@ final class IpmiSession implements AutoCloseable {
   }
 
   private void send(String word) throws IOException {
-    if (closed || !lines.isEmpty()) {
-      throw new IOException("the session is over");
+    synchronized (input) {
+      if (closed || !lines.isEmpty()) {
+        throw new IOException("the session is closed");
+      }
+      process.getOutputStream().write(("chassis power " + word + "\n").getBytes(UTF_8));
+      process.getOutputStream().flush();
     }
-    process.getOutputStream().write(("chassis power " + word + "\n").getBytes(UTF_8));
-    process.getOutputStream().flush();
   }
 
-  private String answer(long askedNanos) throws IOException, InterruptedException {
-    String line =
-        closed
-            ? null
-            : lines.poll(
-                askedNanos + ANSWER_LIMIT.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+  private String answer(Duration limit, long deadlineNanos)
+      throws IOException, InterruptedException {
+    long nanos = Math.min(limit.toNanos(), deadlineNanos - System.nanoTime());
+    String line = closed ? null : lines.poll(nanos, TimeUnit.NANOSECONDS);
     if (line == null) {
       throw new IOException("no answer");
     }
     return line;
   }
 
-  /** Ends it at once, so that no "off" is sent again later. */
-  void abort() {
-    process.destroyForcibly();
+  /** Closes the session once no {@link #ask} is under way. */
+  synchronized void closeWhenIdle() {
     close();
   }
 
-  /** Has ipmitool log out and end: a BMC has room for few sessions. */
+  /**
+   * Has ipmitool log out and end, since a BMC has few sessions. It is killed instead while an "off"
+   * or "on" is unanswered, which it would send again later.
+   */
   @Override
   public void close() {
-    closed = true;
-    var wakes = lines.offer("");
-    try {
-      process.getOutputStream().close();
-    } catch (IOException ended) {
-      // It has.
+    synchronized (input) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+      if (switching) {
+        process.destroyForcibly();
+      }
+      var wakes = lines.offer("");
+      try {
+        process.getOutputStream().close();
+      } catch (IOException ended) {
+        // ipmitool has ended already.
+      }
     }
+    CompletableFuture.delayedExecutor(LOGOUT_LIMIT_SECONDS, TimeUnit.SECONDS)
+        .execute(process::destroyForcibly);
+  }
+
+  /** Waits a moment for the logout of a closed session: the BMC may have only this one. */
+  synchronized void awaitLogout() throws InterruptedException {
+    var unused = loggedIn && process.waitFor(LOGOUT_WAIT_MS, TimeUnit.MILLISECONDS);
   }
 }

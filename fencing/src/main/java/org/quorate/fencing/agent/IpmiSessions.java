@@ -36,11 +36,11 @@ final class IpmiSessions {
       IpmiSession session =
           new IpmiSession(device, options.prepare(device, FenceAction.STATUS).environment());
       open.put(device, session);
-      CompletableFuture.delayedExecutor(LIFE_SECONDS, TimeUnit.SECONDS)
+      CompletableFuture.delayedExecutor(LIFE_SECONDS, TimeUnit.SECONDS, Thread::startVirtualThread)
           .execute(
               () -> {
+                session.closeWhenIdle();
                 open.remove(device);
-                session.close();
               });
     } catch (IOException | InvalidInput problem) {
       LOG.debug("no session with {}: {}", device.name(), problem.getMessage());
@@ -51,7 +51,8 @@ final class IpmiSessions {
    * As {@link IpmiSession#ask}. A lone question for the status begins none: it is a test of the
    * device, and the agent has to pass it.
    */
-  AgentSaid ask(FenceSwitch device, FenceAction action, CompletableFuture<Void> cancelled)
+  AgentSaid ask(
+      FenceSwitch device, FenceAction action, long deadlineNanos, CompletableFuture<Void> cancelled)
       throws InterruptedException {
     if (action == FenceAction.OFF) {
       begin(device);
@@ -60,7 +61,11 @@ final class IpmiSessions {
     if (session == null) {
       return AgentSaid.UNKNOWN;
     }
-    var unused = cancelled.whenComplete((nothing, why) -> session.abort());
-    return session.ask(action, cancelled::isDone);
+    var unused = cancelled.whenComplete((nothing, why) -> session.close());
+    AgentSaid said = session.ask(action, deadlineNanos);
+    if (said == AgentSaid.UNKNOWN) {
+      session.awaitLogout();
+    }
+    return said;
   }
 }

@@ -31,6 +31,8 @@ class AgentRunnerTest {
   /** An agent of somebody's own: it knows "off" and "status" and nothing else. */
   private static final String NO_METADATA = "grep -q 'action=[os]' || exit 1\n";
 
+  static final Path LIBEXEC = Path.of("src/main/libexec").toAbsolutePath();
+
   @TempDir Path directory;
 
   @Test
@@ -92,6 +94,35 @@ class AgentRunnerTest {
     agent("fence_test", "echo first; echo 'login with pass word failed' >&2; exit 1");
     AgentResult result = run(device(Map.of("password", "pass word")), OFF);
     assertThat(result.detail()).isEqualTo("exit code 1: login with *** failed");
+  }
+
+  @Test
+  void theFirstErrorIsShownRatherThanTheHintAtTheUsage() throws Exception {
+    agent(
+        "fence_test",
+        """
+        echo '2026-01-01 10:00:00,123 ERROR: Failed: You have to enter fence address'
+        echo "2026-01-01 10:00:00,124 ERROR: Please use '-h' for usage"
+        exit 1""");
+    assertThat(run(device(Map.of()), OFF).detail())
+        .isEqualTo("exit code 1: Failed: You have to enter fence address");
+  }
+
+  @Test
+  void aMissingIpmitoolIsNamedWithItsPackage() throws Exception {
+    agent("fence_idrac", "exit 1");
+    Map<String, String> options = Map.of("ipmitool_path", "/nowhere/ipmitool");
+    assertThat(run(new FenceSwitch("bmc", "fence_idrac", options, 1), OFF).detail())
+        .endsWith("/nowhere/ipmitool is missing: install the package ipmitool");
+  }
+
+  @Test
+  void theTimeLimitIncludesTheWaitsThatADeviceAsksFor() {
+    FenceSwitch slow = device(Map.of("delay", "30", "power_wait", "4", "power_timeout", "50"));
+    assertThat(AgentTimeout.of(device(Map.of("delay", "soon")), OFF)).hasSeconds(60);
+    assertThat(AgentTimeout.of(slow, OFF)).hasSeconds(60 + 30 + 4 + 30);
+    assertThat(AgentTimeout.of(slow, FenceAction.ON)).hasSeconds(60 + 4 + 30);
+    assertThat(AgentTimeout.of(slow, STATUS)).hasSeconds(30);
   }
 
   @Test
@@ -197,8 +228,9 @@ class AgentRunnerTest {
     assertThat(directory.resolve("fence_ipmilan.in"))
         .content()
         .doesNotContain("secret")
-        .contains("ipmitool_path=" + directory.resolve("run/ipmitool-with-environment"));
+        .contains("ipmitool_path=" + LIBEXEC.resolve("ipmitool"));
     assertThat(directory.resolve("fence_ipmilan.env")).content().contains("IPMI_PASSWORD=secret");
+    assertThat(directory.resolve("run")).doesNotExist();
   }
 
   @Test
@@ -213,9 +245,9 @@ class AgentRunnerTest {
         .doesNotContain("27ff");
 
     agent("ipmitool", "printf %s \"$IPMI_KGKEY\" > \"$0.key\"; echo \"$@\" > \"$0.arguments\"");
-    ProcessBuilder wrapper =
-        new ProcessBuilder(directory.resolve("run/ipmitool-with-environment").toString(), "-P", "");
-    wrapper.environment().put("PATH", directory + ":/usr/bin:/bin");
+    ProcessBuilder wrapper = new ProcessBuilder(LIBEXEC.resolve("ipmitool").toString(), "-P", "");
+    wrapper.environment().put("IPMITOOL", directory.resolve("ipmitool").toString());
+    wrapper.environment().put("IPMI_PASSWORD", "secret");
     wrapper.environment().put("KG_OCTAL", "\\047\\377\\153\\015\\012");
     assertThat(directory.resolve("fence_ipmilan.env"))
         .content()
@@ -237,7 +269,7 @@ class AgentRunnerTest {
   }
 
   private AgentRunner runner() {
-    return new AgentRunner(directory, directory.resolve("priv"), directory.resolve("run"));
+    return new AgentRunner(directory, directory.resolve("priv"), directory.resolve("run"), LIBEXEC);
   }
 
   private AgentResult run(FenceSwitch device, FenceAction action) throws InterruptedException {

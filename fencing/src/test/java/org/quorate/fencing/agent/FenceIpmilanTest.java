@@ -47,7 +47,9 @@ class FenceIpmilanTest {
     try (DatagramSocket free = new DatagramSocket()) {
       port = free.getLocalPort();
     }
-    runner = new AgentRunner(AgentRunner.PROGRAMS, directory, directory.resolve("run"));
+    runner =
+        new AgentRunner(
+            AgentRunner.PROGRAMS, directory, directory.resolve("run"), AgentRunnerTest.LIBEXEC);
     Path chassis = directory.resolve("chassis");
     Files.writeString(
         chassis,

@@ -104,7 +104,7 @@ class PackagedAgentsTest {
         from fencing import *
         print("<" + process_input(["passwd", "login"])["--password"] + ">")
         """);
-    AgentOptions options = new AgentOptions(directory, directory);
+    AgentOptions options = new AgentOptions(directory, new HelperPrograms(directory, directory));
     for (String password :
         List.of("plain", "blank at the end ", " both ", "\"quoted\"", "\"\"", "\"", "a=b\"", "#")) {
       FenceSwitch device = new FenceSwitch("pdu", "fence_apc", Map.of("password", password), 1);

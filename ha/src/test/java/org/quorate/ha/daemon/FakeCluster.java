@@ -253,7 +253,7 @@ final class FakeCluster implements AutoCloseable {
             }
             yield AgentSaid.OFF;
           }
-          case STATUS -> alive.contains(id) ? AgentSaid.ON : AgentSaid.OFF;
+          case STATUS, ON -> alive.contains(id) ? AgentSaid.ON : AgentSaid.OFF;
         };
     return new AgentResult(said, "exit code 0", Duration.ZERO);
   }

@@ -9,8 +9,8 @@ mkdir -p "$own"/{etc/pve,work,cluster,corosync,log}
 # A write while nothing is mounted at /etc/pve must fail, as on a node whose daemon is down.
 chattr +i "$own/etc/pve"
 mount -t overlay etc -o "lowerdir=/etc,upperdir=$own/etc,workdir=$own/work" /etc
-mount -t tmpfs -o mode=755,size=64m run /run
-mount -t tmpfs -o mode=1777,size=512m shm /dev/shm # libqb's ring buffers
+mount -t tmpfs -o nosuid,nodev,noexec,mode=755,size=64m run /run
+mount -t tmpfs -o nosuid,nodev,noexec,mode=1777,size=512m shm /dev/shm # libqb's ring buffers
 mkdir -p /etc/corosync /var/lib/pve-cluster /var/lib/corosync /run/lock
 if [ "$disk" = disk ]; then
   mount --bind "$own/cluster" /var/lib/pve-cluster

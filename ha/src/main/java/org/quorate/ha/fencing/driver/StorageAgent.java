@@ -103,6 +103,7 @@ public final class StorageAgent {
           fence.refuse(node, disks);
           said = AgentSaid.OFF;
         }
+        case ON -> detail = "a storage cannot power a node on";
         case STATUS -> said = fence.refuses(node) ? AgentSaid.OFF : AgentSaid.ON;
       }
     } catch (IOException | RuntimeException failed) {

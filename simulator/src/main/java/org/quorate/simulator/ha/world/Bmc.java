@@ -80,7 +80,7 @@ public final class Bmc {
             }
             answer.accept(AgentSaid.OFF);
           }
-          case STATUS -> answer.accept(status());
+          case STATUS, ON -> answer.accept(status());
         }
       }
     }
