@@ -71,6 +71,15 @@ final class ClusterNames {
     }
   }
 
+  /** Whether no other guest that runs has this PCI device. */
+  boolean isFree(VmId vmid, String address) throws IOException {
+    try {
+      return new Devices(vmid).isFree(address);
+    } catch (UncheckedIOException unreadable) {
+      throw new IOException(unreadable.getMessage(), unreadable);
+    }
+  }
+
   /** This node's PCI devices, as one guest finds them. */
   private final class Devices implements Mappings.Devices {
     private final VmId vmid;

@@ -3,6 +3,7 @@ package org.quorate.guest;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.quorate.guest.config.MacAddress;
+import org.quorate.guest.config.Memory;
 import org.quorate.model.NodeName;
 
 /**
@@ -58,6 +59,12 @@ public record GuestSettings(
    */
   Path moves() {
     return replicas.resolveSibling("moves");
+  }
+
+  /** How long QEMU may take to come up with this much memory. */
+  Duration startLimit(Memory memory) {
+    Duration byMemory = Duration.ofSeconds(memory.bytes() >> 30);
+    return byMemory.compareTo(startLimit) > 0 ? byMemory : startLimit;
   }
 
   /** The same with a place that outlives a reboot, normally {@code /var/lib/quorate}. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
@@ -133,7 +134,8 @@ final class GuestStart {
     CloudInit.allocateMissing(at.storages(), vmid, current);
     Optional<SavedState> state = asleep.isPresent() ? saved(asleep.get()) : Optional.empty();
     Optional<Hardware> hardware = state.map(SavedState::hardware);
-    Launch launch = launches.of(vmid, once.over(current.values()), hardware, true);
+    VmConfig run = current.withValues(new CdImages(at).forRun(current.values(), progress));
+    Launch launch = launches.of(vmid, once.over(run.values()), hardware, true);
     // Told, not counted: clients take a task that ends with warnings for one that failed.
     launch.warnings().forEach(warning -> progress.line("WARN: " + warning));
     new DisksInUse(at).of(vmid, current).forEach(shared -> progress.line("WARN: " + shared));
@@ -152,7 +154,7 @@ final class GuestStart {
     } catch (IOException no) {
       throw new Refused("VM " + vmid + " is not started: " + no.getMessage());
     }
-    QemuProcess process = started(vmid, current, launch, hardware, recovered, permitted, progress);
+    QemuProcess process = started(vmid, run, launch, hardware, recovered, permitted, progress);
     if (asleep.isPresent()) {
       current = woken(vmid, asleep.get(), state.orElseThrow(), progress);
     }
@@ -258,7 +260,10 @@ final class GuestStart {
       throws IOException, InterruptedException {
     boolean waiting = false;
     try {
-      Launch launch = launches.of(vmid, config.values(), Optional.of(hardware), true);
+      // The source has made sure that no image that the guest uses is among the missing ones.
+      SortedMap<String, String> values =
+          new CdImages(at).forRun(config.values(), new LoggedProgress(vmid));
+      Launch launch = launches.of(vmid, values, Optional.of(hardware), true);
       Launches.requireBridges(launch.taps(), at.taps());
       HostParts.require(launch.needs());
       QemuProcess process = run(vmid, launch, limit(config), mark, Progress.SILENT);
@@ -354,9 +359,6 @@ final class GuestStart {
   }
 
   private Duration limit(VmConfig config) {
-    long gibibytes = config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT).bytes() >> 30;
-    Duration byMemory = Duration.ofSeconds(gibibytes);
-    Duration least = at.settings().startLimit();
-    return byMemory.compareTo(least) > 0 ? byMemory : least;
+    return at.settings().startLimit(config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT));
   }
 }

@@ -110,6 +110,7 @@ final class GuestStop {
     QemuProcess process;
     try (GuestLocks.Held held = at.lock(vmid)) {
       requireAllowed(vmid, ignoreLock);
+      at.bootQueue().settle(vmid);
       var found = at.process(vmid);
       if (found.isEmpty()) {
         at.tidy(vmid);

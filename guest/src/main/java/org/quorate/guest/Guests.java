@@ -19,6 +19,7 @@ import org.quorate.guest.files.LocalLocks;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.start.BootQueue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -59,6 +60,7 @@ public final class Guests {
   private final Ownership ownership;
   private final Misplaced misplaced;
   private final OwnedStart beginning;
+  private final StartCheck startCheck;
 
   /** Guests of a node from which none moves while it runs. */
   public Guests(GuestSettings settings, Storages storages) {
@@ -99,6 +101,7 @@ public final class Guests {
     ownership = new Ownership(quorum);
     misplaced = new Misplaced(at, ownership);
     beginning = new OwnedStart(at, start, ownership, misplaced, endings);
+    startCheck = new StartCheck(at, start.launches());
   }
 
   /**
@@ -280,6 +283,26 @@ public final class Guests {
     beginning.start(vmid, ignoreLock, recovered, patient, OnceOnly.NOTHING, progress);
   }
 
+  /**
+   * Starts a guest of the {@link #bootQueue}.
+   *
+   * @return false if it is no longer queued: then nothing was done
+   */
+  public boolean startQueued(VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
+    return beginning.startQueued(vmid, progress);
+  }
+
+  /** The guests that wait for their start after the host's boot. */
+  public BootQueue bootQueue() {
+    return at.bootQueue();
+  }
+
+  /** What keeps guests from starting on this node. */
+  public StartCheck startCheck() {
+    return startCheck;
+  }
+
   /** As {@link #start(VmId, boolean, Progress)}, with another machine or CPU this time. */
   public void start(VmId vmid, boolean ignoreLock, OnceOnly once, Progress progress)
       throws IOException, InterruptedException {
@@ -319,6 +342,7 @@ public final class Guests {
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = at.lock(vmid)) {
       stop.requireAllowed(vmid, ignoreLock || misplaced.runsWithoutFile(vmid));
+      at.bootQueue().settle(vmid);
       stop.stop(vmid, patience, progress);
     }
   }
@@ -474,6 +498,7 @@ public final class Guests {
       throws IOException, InterruptedException {
     ownership.await(vmid, "VM " + vmid + " is not destroyed", false, progress);
     new GuestRemoval(at).destroy(vmid, unreferenced, ignoreLock, first, progress);
+    at.bootQueue().settle(vmid);
     new ReplicaCleanup(at, cluster).afterDestroy(vmid, progress);
   }
 

@@ -46,10 +46,14 @@ final class HostParts {
 
   /** What the host lacks, a sentence each; of a device that it has not, nothing more. */
   static List<String> missing(List<Need> needs) {
+    return absent(needs).stream().map(Need::otherwise).toList();
+  }
+
+  /** As {@link #missing}, the needs themselves. */
+  static List<Need> absent(List<Need> needs) {
     List<Need> missing = needs.stream().filter(need -> !isHere(need)).toList();
     return missing.stream()
         .filter(need -> missing.stream().noneMatch(other -> isBelow(need, other)))
-        .map(Need::otherwise)
         .toList();
   }
 

@@ -1,9 +1,12 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.config.Net;
@@ -86,7 +89,7 @@ final class HotPlug {
     String bridge = card.bridge().orElseThrow();
     Integer mtu = at.taps().bridges().get(bridge);
     if (mtu == null) {
-      return Optional.of("bridge '" + bridge + "' does not exist on this node");
+      return Optional.of(at.taps().absence(bridge));
     }
     Tap tap = Tap.of(vmid, card, bridge, card.mac().orElseThrow(), OptionalInt.of(mtu));
     return at.taps().plug(tap)
@@ -98,8 +101,10 @@ final class HotPlug {
   private Optional<String> exchange(
       VmId vmid, SortedMap<String, String> now, SortedMap<String, String> then, QmpClient qmp)
       throws IOException, InterruptedException {
-    Launch before = launches.of(vmid, now, Optional.empty(), true);
-    Launch after = launches.of(vmid, then, Optional.empty(), true);
+    Set<String> missing = new HashSet<>(new CdImages(at).missing(now).keySet());
+    Launch before = launches.of(vmid, CdImages.ejected(now, missing), Optional.empty(), true);
+    missing.removeIf(key -> !Objects.equals(now.get(key), then.get(key)));
+    Launch after = launches.of(vmid, CdImages.ejected(then, missing), Optional.empty(), true);
     Optional<Parts> parts = Parts.between(before.argv(), after.argv());
     if (parts.isEmpty()) {
       return Optional.of("it changes more of the machine than can come and go");

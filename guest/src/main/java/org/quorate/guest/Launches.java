@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,6 @@ import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DiskFormat;
@@ -69,6 +69,19 @@ final class Launches {
     return QemuCommand.build(vmid, values, images, host(), at.files(), arriving);
   }
 
+  /** What a start with these resolved options takes of the host; no storage is touched. */
+  Launch withoutDisks(VmId vmid, SortedMap<String, String> values)
+      throws IOException, InterruptedException {
+    Map<String, Image> images = new HashMap<>();
+    Drive.in(values)
+        .forEach(drive -> images.put(drive.key(), new Image("/dev/null", DiskFormat.RAW)));
+    return QemuCommand.build(vmid, values, images, host(), at.files());
+  }
+
+  ClusterNames names() {
+    return new ClusterNames(at, pci);
+  }
+
   /** A device path or a symbolic link can lead to a base although the drive's name shows none. */
   private static void requireNoBase(Drive drive, Path path) throws IOException {
     if (drive.cdrom() || drive.properties().flag("ro", false)) {
@@ -104,29 +117,21 @@ final class Launches {
   static void requireBridges(List<Tap> cards, Taps taps) {
     for (Tap card : cards) {
       if (!taps.bridgeExists(card.bridge())) {
-        throw new Refused(noBridge(card));
+        throw new Refused(taps.absence(card.bridge()));
       }
     }
   }
 
-  private static String noBridge(Tap tap) {
-    return "bridge '" + tap.bridge() + "' does not exist on this node";
-  }
-
   /** What this node lacks to run a guest of any node, a sentence each. */
   List<String> obstacles(VmId vmid, boolean running) throws IOException, InterruptedException {
-    NodeName owner = at.store().everywhere().get(vmid);
-    Optional<VmConfig> config = owner == null ? Optional.empty() : at.store().read(owner, vmid);
-    if (config.isEmpty()) {
-      throw new Refused("VM " + vmid + " does not exist");
-    }
+    VmConfig config = at.configOfAnyNode(vmid);
     List<String> obstacles = new ArrayList<>();
     try {
-      obstacles.addAll(preview(vmid, config.get()).missing());
+      obstacles.addAll(preview(vmid, config).missing());
     } catch (InvalidInput wrong) {
       obstacles.add(String.valueOf(wrong.getMessage()));
     }
-    long wanted = config.get().get("memory").map(Memory::parse).orElse(Memory.DEFAULT).mebibytes();
+    long wanted = config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT).mebibytes();
     long free = freeMebibytes(ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo")));
     if (running && wanted > free) {
       obstacles.add(
@@ -158,7 +163,7 @@ final class Launches {
     Launch launch = QemuCommand.build(vmid, values, images, host(), at.files());
     launch.taps().stream()
         .filter(tap -> !at.taps().bridgeExists(tap.bridge()))
-        .forEach(tap -> missing.add(noBridge(tap)));
+        .forEach(tap -> missing.add(at.taps().absence(tap.bridge())));
     missing.addAll(HostParts.missing(launch.needs()));
     return new Preview(launch.argv(), missing.stream().distinct().toList());
   }

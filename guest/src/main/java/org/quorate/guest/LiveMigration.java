@@ -103,7 +103,7 @@ public final class LiveMigration {
       VmConfig config = at.config(vmid);
       boolean replicated = conditions.syncsReplica(vmid, config, target);
       Terms terms =
-          conditions.localDrives(config).isEmpty() && !replicated
+          conditions.localDrives(vmid, config).isEmpty() && !replicated
               ? wanted
               : wanted.withLocalDisks(wanted.storages());
       Hardware hardware = running(vmid, target, progress);

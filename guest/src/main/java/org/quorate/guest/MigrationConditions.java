@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.TargetStorages;
@@ -61,6 +62,9 @@ public final class MigrationConditions {
                 + drive.device().orElseThrow()
                 + "' is a disk of this host: mark it shared=1 if every node sees it");
       }
+    }
+    if (!found.isEmpty()) {
+      found.keySet().removeAll(new CdImages(at).unused(vmid, config));
     }
     ReplicatedDisks synced =
         found.isEmpty()
@@ -176,9 +180,20 @@ public final class MigrationConditions {
     }
   }
 
+  /** What that node lacks, but for CD images that the guest does without. */
+  private List<String> lacking(VmId vmid, NodeName target, boolean running) throws IOException {
+    List<String> lacking = new ArrayList<>(cluster.target(target).obstacles(vmid, running));
+    if (!lacking.isEmpty()) {
+      for (String key : new CdImages(at).unused(vmid, at.configOfAnyNode(vmid))) {
+        lacking.removeIf(why -> why.startsWith(key + ": "));
+      }
+    }
+    return lacking;
+  }
+
   private List<String> there(VmId vmid, NodeName target, boolean running) {
     try {
-      return cluster.target(target).obstacles(vmid, running);
+      return lacking(vmid, target, running);
     } catch (Refused | IOException silent) {
       return List.of(String.valueOf(silent.getMessage()));
     }
@@ -222,6 +237,16 @@ public final class MigrationConditions {
     SortedSet<NodeName> others = new TreeSet<>(cluster.online());
     others.remove(at.settings().node());
     return others;
+  }
+
+  /** As {@link #localDrives(VmConfig)}, without the CD images that the guest does without. */
+  List<Drive> localDrives(VmId vmid, VmConfig config) throws IOException {
+    List<Drive> local = localDrives(config);
+    if (local.stream().anyMatch(CdImages::isImage)) {
+      Set<String> unused = new CdImages(at).unused(vmid, config);
+      local.removeIf(drive -> unused.contains(drive.key()));
+    }
+    return local;
   }
 
   /** The drives whose volumes only this node can reach. */
@@ -303,8 +328,12 @@ public final class MigrationConditions {
   public void check(VmId vmid, NodeName target, boolean ignoreLock, Terms terms)
       throws IOException {
     checkHere(vmid, target, ignoreLock, terms);
-    if (!terms.localDisks()) { // else that node would only say that the disks are not there
-      requireWelcome(vmid, target);
+    List<Drive> images = CdImages.in(at.config(vmid).values());
+    if (!terms.localDisks()) {
+      requireWelcome(vmid, target, why -> true);
+    } else if (!images.isEmpty()) { // the disks are not there yet, but a CD image has to be
+      requireWelcome(
+          vmid, target, why -> images.stream().anyMatch(cd -> why.startsWith(cd.key() + ": ")));
     }
   }
 
@@ -334,10 +363,10 @@ public final class MigrationConditions {
     }
   }
 
-  private void requireWelcome(VmId vmid, NodeName target) {
+  private void requireWelcome(VmId vmid, NodeName target, Predicate<String> counts) {
     List<String> reasons;
     try {
-      reasons = cluster.target(target).obstacles(vmid, true);
+      reasons = lacking(vmid, target, true).stream().filter(counts).toList();
     } catch (Target.Unreached starting) {
       return; // the move itself asks again until the node's daemon is up
     } catch (Refused | IOException silent) {

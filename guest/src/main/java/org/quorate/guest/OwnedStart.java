@@ -28,13 +28,37 @@ record OwnedStart(
     String undone = notStarted(vmid);
     ownership.await(vmid, undone, patient, progress);
     try (GuestLocks.Held held = at.lock(vmid)) {
-      QemuProcess process =
-          start.start(
-              vmid, ignoreLock, recovered, once, () -> ownership.requirePresent(undone), progress);
-      requireStillOurs(vmid);
-      log.info("VM {} started as pid {}", vmid, process.pid());
-      endings.expect(vmid, process);
+      startLocked(vmid, ignoreLock, recovered, once, progress);
     }
+  }
+
+  /** As {@link Guests#startQueued}. */
+  boolean startQueued(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    ownership.await(vmid, notStarted(vmid), false, progress);
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      boolean queued = at.bootQueue().reason(vmid).isPresent();
+      if (queued) {
+        startLocked(vmid, false, false, OnceOnly.NOTHING, progress);
+      }
+      return queued;
+    }
+  }
+
+  private void startLocked(
+      VmId vmid, boolean ignoreLock, boolean recovered, OnceOnly once, Progress progress)
+      throws IOException, InterruptedException {
+    QemuProcess process =
+        start.start(
+            vmid,
+            ignoreLock,
+            recovered,
+            once,
+            () -> ownership.requirePresent(notStarted(vmid)),
+            progress);
+    requireStillOurs(vmid);
+    log.info("VM {} started as pid {}", vmid, process.pid());
+    endings.expect(vmid, process);
+    at.bootQueue().settle(vmid);
   }
 
   /** QEMU may take long to come up; the others may have taken the guest over meanwhile. */

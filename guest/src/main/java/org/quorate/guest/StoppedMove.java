@@ -31,13 +31,14 @@ record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster
       CopiedDisks copied = new CopiedDisks(at, terms.storages());
       if (conditions.syncsReplica(vmid, config, target)) {
         toReplica(vmid, config, target, copied, terms, progress);
-      } else if (!conditions.localDrives(config).isEmpty() || copied.renames(vmid, config)) {
+      } else if (!conditions.localDrives(vmid, config).isEmpty() || copied.renames(vmid, config)) {
         conditions.requireNoSnapshots(config);
         new StoppedCopy(at, cluster, copied, terms).run(vmid, config, target, progress);
       } else {
         at.store().handOver(vmid, target);
         at.tidy(vmid);
       }
+      at.bootQueue().settle(vmid);
       progress.line("VM " + vmid + " is on node '" + target + "' now");
     }
   }

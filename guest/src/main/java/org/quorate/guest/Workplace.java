@@ -22,6 +22,7 @@ import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.start.BootQueue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
@@ -109,6 +110,19 @@ record Workplace(
         owner == null
             ? "VM " + vmid + " does not exist"
             : "VM " + vmid + " is on node '" + owner + "', not on '" + settings.node() + "'");
+  }
+
+  /** The configuration of a guest of this or another node; refused when none has it. */
+  VmConfig configOfAnyNode(VmId vmid) throws IOException {
+    Optional<VmConfig> here = store.read(vmid);
+    NodeName owner = here.isPresent() ? null : store.everywhere().get(vmid);
+    return (owner == null ? here : store.read(owner, vmid))
+        .orElseThrow(() -> new Refused("VM " + vmid + " does not exist"));
+  }
+
+  /** The guests that wait for their start after the host's boot. */
+  BootQueue bootQueue() {
+    return new BootQueue(settings.run());
   }
 
   /** Refuses when an operation has locked the configuration. */

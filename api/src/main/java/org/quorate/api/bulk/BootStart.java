@@ -6,10 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.quorate.api.ApiException;
+import org.quorate.api.TaskLog;
 import org.quorate.api.Tasks;
+import org.quorate.guest.Refused;
+import org.quorate.guest.start.BootQueue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
@@ -18,11 +23,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the guests that have {@code onboot} after a boot of the host, and not when only the daemon
- * was started again: a mark under /run, which a reboot empties, tells the two apart.
+ * was started again: a mark under /run, which a reboot empties, tells the two apart. Guests that
+ * cannot start yet wait in the {@link BootQueue}, where a restarted daemon finds them.
  */
 public final class BootStart {
   private static final String MARK = "guests-at-boot";
   private static final String DONE = "done";
+
+  /** The queue is complete and the delay is over. */
+  private static final String QUEUED = "queued";
 
   /** Seconds, in the node's configuration. */
   private static final String DELAY = "startall-onboot-delay";
@@ -34,6 +43,8 @@ public final class BootStart {
   private final Path mark;
   private final Path nodeConfig;
   private final boolean due;
+  private final Consumer<String> clusterLog;
+  private final Duration hold;
 
   /**
    * Call before anything takes a guest's lock.
@@ -41,8 +52,24 @@ public final class BootStart {
    * @param run {@code /run/quorate}
    * @param locks where guests' lock files are: a daemon that knew no marks has left some
    * @param nodeConfig {@code /etc/pve/nodes/NODE/config}
+   * @param clusterLog is told once of each guest that cannot start yet
    */
-  public BootStart(NodeGuests guests, Path run, Path locks, Path nodeConfig) throws IOException {
+  public BootStart(
+      NodeGuests guests, Path run, Path locks, Path nodeConfig, Consumer<String> clusterLog)
+      throws IOException {
+    this(guests, run, locks, nodeConfig, clusterLog, BootRounds.HOLD);
+  }
+
+  BootStart(
+      NodeGuests guests,
+      Path run,
+      Path locks,
+      Path nodeConfig,
+      Consumer<String> clusterLog,
+      Duration hold)
+      throws IOException {
+    this.clusterLog = clusterLog;
+    this.hold = hold;
     this.guests = guests;
     this.mark = run.resolve(MARK);
     this.nodeConfig = nodeConfig;
@@ -84,28 +111,63 @@ public final class BootStart {
     try {
       boolean last = guests.isQuorate();
       if (guests.anyToStart()) {
-        var unused =
-            tasks.start(
-                "startall",
-                "",
-                UserId.ROOT,
-                log -> {
-                  try {
-                    guests.startAll(Selection.ALL, this::delay, log);
-                  } finally {
-                    Files.writeString(
-                        mark, DONE); // not reached when the daemon dies: the next one goes on
-                  }
-                });
+        var unused = tasks.start("startall", "", UserId.ROOT, this::startAll);
         return true;
       }
       if (last) {
-        Files.writeString(mark, DONE);
+        finish();
       }
       return last;
     } catch (IOException | ApiException | InvalidInput again) {
       LOG.debug("guests to start after the boot cannot be looked for", again);
       return false;
+    }
+  }
+
+  private void startAll(TaskLog log) throws IOException, InterruptedException {
+    guests.starting().add(Thread.currentThread());
+    try {
+      if (!ReadLimit.DEFAULT.readString(mark).equals(QUEUED)) {
+        enqueue(); // so that the guests show what they wait for
+        new BootRounds(guests, hold, log, clusterLog).awaitQuorum();
+        enqueue(); // only now are the files known to be the cluster's
+        Duration delay = delay();
+        if (delay.isPositive()) {
+          log.line("the first guest follows in " + delay.toSeconds() + " s");
+          Thread.sleep(delay);
+        }
+        Files.writeString(mark, QUEUED);
+      }
+      if (!guests.wasShutDown()) {
+        new BootRounds(guests, hold, log, clusterLog).run();
+      }
+    } finally {
+      guests.starting().remove(Thread.currentThread());
+      finish(); // not reached when the daemon ends: the next one goes on
+    }
+  }
+
+  private void enqueue() throws IOException {
+    for (VmId vmid : guests.guests().local()) {
+      if (isWanted(vmid)) {
+        guests.guests().bootQueue().put(vmid, BootRounds.QUEUED);
+      }
+    }
+  }
+
+  private boolean isWanted(VmId vmid) {
+    try {
+      return guests.isWanted(vmid, guests.guests().config(vmid), Selection.ALL);
+    } catch (IOException | Refused | InvalidInput | ApiException unreadable) {
+      return true; // its turn tells what is wrong with it
+    }
+  }
+
+  private void finish() throws IOException {
+    Files.writeString(mark, DONE);
+    BootQueue queue = guests.guests().bootQueue();
+    for (VmId vmid : queue.waiting().keySet()) {
+      queue.settle(vmid);
     }
   }
 

@@ -85,7 +85,7 @@ public final class NodeGuests {
     return false;
   }
 
-  private boolean isWanted(VmId vmid, VmConfig config, Selection selection) throws IOException {
+  boolean isWanted(VmId vmid, VmConfig config, Selection selection) throws IOException {
     return selection.has(vmid)
         && (selection.anyway() || config.isOn("onboot"))
         && !config.isTemplate()
@@ -168,7 +168,7 @@ public final class NodeGuests {
     new Emptying(guests, ha, datacenter, copies).run(selection, target, workers(selection), log);
   }
 
-  private int workers(Selection selection) {
+  int workers(Selection selection) {
     if (selection.workers() > 0) {
       return selection.workers();
     }
@@ -190,14 +190,23 @@ public final class NodeGuests {
             log.line("VM " + vmid + ": HA is asked to start it");
             return;
           }
-          var obstacle = ha.obstacle(service(vmid));
-          if (obstacle.isPresent()) {
-            throw new Refused(obstacle.get());
-          }
+          requireNoHaObstacle(vmid);
           log.line("VM " + vmid + ": starting");
           startWithQuorum(vmid, log);
           log.line("VM " + vmid + ": started");
         });
+  }
+
+  void requireNoHaObstacle(VmId vmid) throws IOException {
+    var obstacle = ha.obstacle(service(vmid));
+    if (obstacle.isPresent()) {
+      throw new Refused(obstacle.get());
+    }
+  }
+
+  /** The threads that {@link #shutDownAll} of everything interrupts and waits for. */
+  Set<Thread> starting() {
+    return starting;
   }
 
   /** After a power loss nodes come and go: what was refused for that is tried again. */

@@ -471,7 +471,11 @@ public final class ApiDaemon implements AutoCloseable {
     Path nodeConfig = guestSettings.nodes().resolve(settings.node().value()).resolve("config");
     BootStart bootStart =
         new BootStart(
-            nodeGuests, settings.run().resolve("quorate"), guestSettings.locks(), nodeConfig);
+            nodeGuests,
+            settings.run().resolve("quorate"),
+            guestSettings.locks(),
+            nodeConfig,
+            line -> clusterLog(clusterFs, SYSLOG_ERROR, line));
     table = new MethodTable(new Reserves(tree).applyTo(methods), users);
     dispatcher = new Dispatcher(settings.node(), table, tasks, https, clusterFs::onBehalf);
 

@@ -3,6 +3,7 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -16,6 +17,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
 import org.quorate.guest.Guests;
 import org.quorate.guest.OnceOnly;
+import org.quorate.guest.StartCheck;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -48,6 +50,13 @@ final class PowerMethods {
 
   List<Method> methods() {
     return List.of(
+        new Method(
+            Verb.GET,
+            QemuMethods.GUEST + "/start-check",
+            "What keeps a VM of any node from starting on this node now.",
+            Parameters.none(),
+            Permission.on(GuestRights.VM, "VM.Audit"),
+            this::startCheck),
         power(
             "start",
             "Start the VM.",
@@ -136,6 +145,15 @@ final class PowerMethods {
         parameters.build(),
         permission,
         handler);
+  }
+
+  private Object startCheck(Call call) throws IOException, InterruptedException {
+    StartCheck.Result result = guests.startCheck().of(call.vmid());
+    List<Map<String, String>> obstacles =
+        result.obstacles().stream()
+            .map(one -> Map.of("kind", one.kind().word(), "name", one.name(), "text", one.text()))
+            .toList();
+    return Map.of("obstacles", obstacles, "timeout", result.timeout().toSeconds());
   }
 
   private Object start(Call call) throws IOException {

@@ -129,6 +129,7 @@ public final class QemuMethods implements MethodSet {
                     "sendkey",
                     "snapshot",
                     "spiceproxy",
+                    "start-check",
                     "status",
                     "template",
                     "termproxy",

@@ -27,6 +27,7 @@ import org.quorate.api.TaskBody;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
+import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
 import org.quorate.guest.Progress;
@@ -202,9 +203,21 @@ class NodeGuestsTest {
         .contains(":" + method + ":");
   }
 
+  private final List<String> clusterLog = new CopyOnWriteArrayList<>();
+
   private void boot() throws IOException {
+    boot(BootRounds.HOLD);
+  }
+
+  private void boot(Duration hold) throws IOException {
     Path run = dir.resolve("run/quorate");
-    new BootStart(all, run, settings.locks(), dir.resolve("pve/nodes/node1/config"))
+    new BootStart(
+            all,
+            run,
+            settings.locks(),
+            dir.resolve("pve/nodes/node1/config"),
+            clusterLog::add,
+            hold)
         .begin(this::run);
   }
 
@@ -260,6 +273,95 @@ class NodeGuestsTest {
     boot(); // the daemon only, not the host
     assertThat(running()).containsExactly(101);
     assertThat(dir.resolve("run/quorate/guests-at-boot")).hasContent("done");
+  }
+
+  /**
+   * Guests with onboot and a disk on 'nas', which is not mounted yet; the lower id starts later.
+   */
+  private void onLateStorage(int... vmids) throws Exception {
+    Files.createDirectories(dir.resolve("nas"));
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "dir: nas\n\tpath " + dir.resolve("nas") + "\n\tcontent images\n\tshared 1\n");
+    for (int vmid : vmids) {
+      create(vmid, "onboot", "1", "virtio0", "nas:0.001", "startup", "order=" + (200 - vmid));
+    }
+    Files.move(dir.resolve("nas"), dir.resolve("away"));
+  }
+
+  private void storageComesUp() throws IOException {
+    Files.move(dir.resolve("away"), dir.resolve("nas"));
+    await().atMost(LIMIT).until(() -> log.contains("startall ended"));
+  }
+
+  @Test
+  void guestsWaitForALateStorageAndStartInTheirOrder() throws Exception {
+    onLateStorage(100, 101);
+    create(102, "onboot", "1");
+    forgetLocks();
+    boot();
+    String held = "VM 102: waiting to start: VM 100 is before it in the start order";
+    await().atMost(LIMIT).until(() -> log.contains(held));
+    assertThat(running()).isEmpty();
+    assertThat(guests.bootQueue().reason(new VmId(100)).orElseThrow())
+        .startsWith("waiting to start: storage 'nas' is not available");
+    storageComesUp();
+    assertThat(log)
+        .containsSubsequence(
+            "VM 101: started",
+            "VM 100: starting",
+            "VM 100: started",
+            "VM 102: starting",
+            "VM 102: started")
+        .noneMatch(line -> line.contains("WARN"));
+    assertThat(clusterLog).hasSize(2).allMatch(line -> line.contains("storage 'nas'"));
+  }
+
+  @Test
+  void aWaitingGuestDoesNotHoldTheOthersBackForGood() throws Exception {
+    onLateStorage(100);
+    create(101, "onboot", "1");
+    forgetLocks();
+    boot(Duration.ZERO);
+    await().atMost(LIMIT).until(() -> log.contains("VM 101: started"));
+    storageComesUp();
+    assertThat(running()).containsExactly(100, 101);
+  }
+
+  @Test
+  void whatSomebodyDidToAWaitingGuestStands() throws Exception {
+    onLateStorage(100, 101, 102, 103, 104, 105);
+    Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server"));
+    forgetLocks();
+    boot();
+    await().atMost(LIMIT).until(() -> clusterLog.size() == 6);
+    guests.stop(new VmId(100), false, Progress.SILENT);
+    guests.shutdown(new VmId(101), Duration.ZERO, false, false, Progress.SILENT);
+    guests.handOver(new VmId(102), new NodeName("node2"), false, Progress.SILENT);
+    Files.move(
+        dir.resolve("pve/nodes/node2/qemu-server/102.conf"),
+        dir.resolve("pve/nodes/node1/qemu-server/102.conf"));
+    guests.set(new VmId(103), ConfigChange.set(Map.of("onboot", "0")), Progress.SILENT);
+    await().atMost(LIMIT).until(() -> guests.bootQueue().reason(new VmId(103)).isEmpty());
+    assertThatThrownBy(() -> guests.start(new VmId(104), false, Progress.SILENT))
+        .hasMessageContaining("nas");
+    storageComesUp();
+    assertThat(running()).containsExactly(104, 105);
+  }
+
+  @Test
+  void aRestartedDaemonGoesOnWithTheQueue() throws Exception {
+    onLateStorage(100);
+    create(101, "onboot", "1");
+    Files.createDirectories(dir.resolve("run/quorate"));
+    Files.writeString(dir.resolve("run/quorate/guests-at-boot"), "queued");
+    guests.bootQueue().put(new VmId(100), "waiting for quorum");
+    assertThat(guests.bootQueue().markReported(new VmId(100))).isTrue();
+    boot();
+    await().atMost(LIMIT).until(() -> log.toString().contains("VM 100: waiting to start"));
+    storageComesUp();
+    assertThat(running()).containsExactly(100);
+    assertThat(clusterLog).isEmpty();
   }
 
   /** The host has just booted: nothing has worked on a guest yet. */

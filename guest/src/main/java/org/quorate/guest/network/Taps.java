@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.quorate.guest.qemu.Tap;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Program;
@@ -26,6 +28,24 @@ public final class Taps {
   /** Whether the host has this bridge. */
   public boolean bridgeExists(String name) {
     return Files.isDirectory(INTERFACES.resolve(name).resolve("bridge"));
+  }
+
+  /** Why a bridge for which {@link #bridgeExists} is false cannot be used. */
+  public String absence(String bridge) {
+    return "bridge '" + bridge + "' does not exist on this node";
+  }
+
+  /** Why the card cannot be plugged in on this host now; empty if it can. */
+  public Optional<String> refusal(Tap tap) throws IOException {
+    if (!bridgeExists(tap.bridge())) {
+      return Optional.of(absence(tap.bridge()));
+    }
+    try {
+      var unused = Cabling.of(tap, Switch.of(INTERFACES, tap.bridge()));
+      return Optional.empty();
+    } catch (InvalidInput unfit) {
+      return Optional.of(String.valueOf(unfit.getMessage()));
+    }
   }
 
   /** The host's bridges and the size of the packets that they carry. */

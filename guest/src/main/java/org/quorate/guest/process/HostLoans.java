@@ -71,6 +71,12 @@ public final class HostLoans {
     }
   }
 
+  /** The unused pages of this size in the host's pool; 0 if it has no such pages. */
+  public static long freePages(HugePages pages) throws IOException {
+    Path kind = PAGES.resolve("hugepages-" + pages.kibibytes() + "kB");
+    return Files.isDirectory(kind) ? number(kind, "free_hugepages") : 0;
+  }
+
   /** Notes a file in memory that this guest shares with others. */
   public void share(String file) throws IOException {
     write(FILE + " " + file);

@@ -54,6 +54,7 @@ public final class Storages {
   private final NodeName node;
   private final Path locks;
   private final Mounts mounts;
+  private final VolumeProbe probe = new VolumeProbe(this);
 
   /** One operation asks for the configuration hundreds of times; it is parsed when it differs. */
   private volatile @Nullable Parsed parsed;
@@ -133,6 +134,11 @@ public final class Storages {
       throws IOException, InterruptedException {
     requireImages(storage);
     return storage(storage).seed(vmid, format, size);
+  }
+
+  /** Checks of volumes that return although a storage hangs. */
+  public VolumeProbe probe() {
+    return probe;
   }
 
   /** Where the volume lies; it need not exist. */

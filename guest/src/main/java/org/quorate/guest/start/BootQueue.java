@@ -1,0 +1,89 @@
+package org.quorate.guest.start;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * The guests that are still to be started after the host's boot, and why they wait. One file for
+ * each, below /run: it outlives a restart of the daemon, and not one of the host. An empty file
+ * says that the guest was started, stopped, moved or destroyed since the boot, which overrides
+ * {@code onboot} for good.
+ */
+public final class BootQueue {
+  private static final String REPORTED = ".reported";
+
+  /** Makes a look at a file and its change one step. */
+  private static final Object FILES = new Object();
+
+  private final Path directory;
+
+  /**
+   * @param run normally {@code /run/qemu-server}
+   */
+  public BootQueue(Path run) {
+    directory = run.resolve("onboot");
+  }
+
+  private Path file(VmId vmid) {
+    return directory.resolve(vmid.toString());
+  }
+
+  /** Queues the guest or replaces its reason; nothing happens to one that was settled. */
+  public void put(VmId vmid, String reason) throws IOException {
+    synchronized (FILES) {
+      boolean changed = reason(vmid).filter(old -> !old.equals(reason)).isPresent();
+      if (changed || !Files.exists(file(vmid))) {
+        Path next = Files.createDirectories(directory).resolve("next");
+        Files.writeString(next, reason);
+        Files.move(next, file(vmid), StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+  }
+
+  /** The guest is no longer to be started for this boot. It needs no free space in /run. */
+  public void settle(VmId vmid) throws IOException {
+    synchronized (FILES) {
+      Files.createDirectories(directory);
+      Files.write(file(vmid), new byte[0]);
+    }
+  }
+
+  /** Why the guest waits; empty if it is not queued. */
+  public Optional<String> reason(VmId vmid) throws IOException {
+    try {
+      return Optional.of(ReadLimit.DEFAULT.readString(file(vmid))).filter(text -> !text.isEmpty());
+    } catch (NoSuchFileException notQueued) {
+      return Optional.empty();
+    }
+  }
+
+  /** The queued guests with their reasons. */
+  public SortedMap<VmId, String> waiting() throws IOException {
+    SortedMap<VmId, String> waiting = new TreeMap<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[1-9]*[0-9]")) {
+        for (Path file : files) {
+          if (Files.size(file) > 0) {
+            VmId vmid = VmId.parse(String.valueOf(file.getFileName()));
+            reason(vmid).ifPresent(reason -> waiting.put(vmid, reason));
+          }
+        }
+      }
+    }
+    return waiting;
+  }
+
+  /** True only at the first call for this guest since the boot. */
+  public boolean markReported(VmId vmid) throws IOException {
+    return directory.resolve(vmid + REPORTED).toFile().createNewFile();
+  }
+}

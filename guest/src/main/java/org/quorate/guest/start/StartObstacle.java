@@ -1,0 +1,41 @@
+package org.quorate.guest.start;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * Something in a node's present state that makes the start of a guest fail.
+ *
+ * @param name the storage, volume, bridge or device; else the option that asks for what is missing
+ * @param text a clause for the administrator
+ */
+public record StartObstacle(Kind kind, String name, String text) {
+  /** What is missing. */
+  public enum Kind {
+    STORAGE,
+    STORAGE_FULL,
+    VOLUME,
+    BRIDGE,
+    DEVICE,
+    KVM,
+    /** A machine version, CPU feature, firmware or helper program. */
+    MACHINE,
+    MEMORY;
+
+    /** As the API spells it: {@code storage-full}. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Whether it commonly ends without an administrator, as after a power failure. */
+    public boolean isTransient() {
+      return this == STORAGE || this == VOLUME || this == BRIDGE || this == DEVICE;
+    }
+  }
+
+  /** The texts of several in one line. */
+  public static String text(List<StartObstacle> obstacles) {
+    return obstacles.stream().map(StartObstacle::text).collect(Collectors.joining("; "));
+  }
+}

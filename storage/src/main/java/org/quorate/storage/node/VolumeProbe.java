@@ -1,0 +1,182 @@
+package org.quorate.storage.node;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.StorageId;
+import org.quorate.storage.Storage;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.process.BoundedQueries;
+
+/**
+ * Tells whether volumes can be used on this node now, within a time limit even if their storage
+ * hangs. It mounts and logs in as any use of a storage does, but activates and changes no volume.
+ */
+public final class VolumeProbe {
+  /** What is needed of a volume. */
+  public enum Access {
+    READ,
+    WRITE,
+    /** Writing to parts that are not allocated yet, which takes free space. */
+    GROW,
+    /** As {@link #GROW}, for a volume that is created if it is missing. */
+    CREATE
+  }
+
+  /** What a probe found. */
+  public enum State {
+    USABLE,
+    /** The storage is undefined, disabled, not for this node, not mounted, read-only or silent. */
+    UNAVAILABLE,
+    FULL,
+    /** The storage is available and does not have the volume. */
+    MISSING
+  }
+
+  /**
+   * @param text why the volume is not usable; empty if it is
+   */
+  public record Result(State state, String text) {}
+
+  /** A storage with less free space is full: a few qcow2 clusters, or one cloud-init image. */
+  private static final long MIN_FREE_BYTES = 1 << 20;
+
+  private static final Result USABLE = new Result(State.USABLE, "");
+
+  private record Key(StorageDefinition storage, VolumeId volume, Access access) {}
+
+  private final Storages storages;
+  private final BoundedQueries<Key, Result> queries = new BoundedQueries<>();
+
+  VolumeProbe(Storages storages) {
+    this.storages = storages;
+  }
+
+  /**
+   * Probes the volumes in parallel. The answer of a slow storage may be some seconds old.
+   *
+   * @return a result for each, in their order
+   * @throws IOException if storage.cfg cannot be read
+   */
+  public Map<VolumeId, Result> probe(Map<VolumeId, Access> volumes, Duration limit)
+      throws IOException, InterruptedException {
+    Map<VolumeId, BoundedQueries.Pending<Result>> pending = new LinkedHashMap<>();
+    for (Map.Entry<VolumeId, Access> volume : volumes.entrySet()) {
+      pending.put(volume.getKey(), start(volume.getKey(), volume.getValue(), limit));
+    }
+    Map<VolumeId, Result> results = new LinkedHashMap<>();
+    for (Map.Entry<VolumeId, BoundedQueries.Pending<Result>> query : pending.entrySet()) {
+      Result silent = unavailable(query.getKey().storage(), "it does not respond");
+      results.put(query.getKey(), query.getValue().get().orElse(silent));
+    }
+    return results;
+  }
+
+  /** As {@link #probe}, without earlier answers. */
+  public Map<VolumeId, Result> probeAfresh(Map<VolumeId, Access> volumes, Duration limit)
+      throws IOException, InterruptedException {
+    StorageConfig config = storages.config();
+    volumes.forEach(
+        (volume, access) ->
+            config
+                .storage(volume.storage())
+                .ifPresent(storage -> queries.forget(new Key(storage, volume, access))));
+    return probe(volumes, limit);
+  }
+
+  private BoundedQueries.Pending<Result> start(VolumeId volume, Access access, Duration limit)
+      throws IOException {
+    try {
+      Key key = new Key(storages.definition(volume.storage()), volume, access);
+      return queries.start(key.storage().id(), key, limit, () -> query(key));
+    } catch (InvalidInput notForThisNode) {
+      Result refused = new Result(State.UNAVAILABLE, String.valueOf(notForThisNode.getMessage()));
+      return () -> Optional.of(refused);
+    }
+  }
+
+  private Result query(Key key) {
+    try {
+      Storage storage = storages.storage(key.storage());
+      return storages.hasFiles(key.storage()) ? file(storage, key) : device(storage, key);
+    } catch (IOException | UncheckedIOException failed) {
+      return unavailable(key.storage().id(), String.valueOf(failed.getMessage()));
+    } catch (InvalidInput invalid) {
+      return new Result(State.MISSING, String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  private static Result file(Storage storage, Key key) throws IOException {
+    StorageDefinition definition = key.storage();
+    // First, because statfs(2) reaches the server, while stat(2) may be answered from a cache.
+    Storage.Space space = storage.space();
+    if (definition.shared() && !Files.isDirectory(definition.directory())) {
+      return unavailable(
+          definition.id(), "directory '" + definition.directory() + "' does not exist");
+    }
+    Path path = storage.path(key.volume());
+    try {
+      var unused = Files.readAttributes(path, BasicFileAttributes.class);
+      if (key.access() != Access.READ && Files.getFileStore(path).isReadOnly()) {
+        return unavailable(definition.id(), "its file system is mounted read-only");
+      }
+    } catch (NoSuchFileException absent) {
+      if (key.access() != Access.CREATE) {
+        return missing(key.volume());
+      }
+    }
+    // Not 'available': QEMU runs as root, which may use the reserved blocks too.
+    return needsSpace(key) ? room(definition, space, space.total() - space.used()) : USABLE;
+  }
+
+  private static Result device(Storage storage, Key key) throws IOException {
+    boolean exists = storage.find(key.volume()).isPresent();
+    if (!exists && key.access() != Access.CREATE) {
+      return missing(key.volume());
+    }
+    if (!needsSpace(key) || (exists && !isThin(key.storage()))) {
+      return USABLE;
+    }
+    Storage.Space space = storage.space();
+    return room(key.storage(), space, space.available());
+  }
+
+  private static boolean needsSpace(Key key) {
+    return key.access() == Access.GROW || key.access() == Access.CREATE;
+  }
+
+  /** Whether writing to an existing volume takes from the free space that the storage reports. */
+  private static boolean isThin(StorageDefinition storage) {
+    return switch (storage.type()) {
+      case "lvm" -> false;
+      case "zfspool" -> storage.flag("sparse", false);
+      default -> !storage.offersLuns();
+    };
+  }
+
+  private static Result room(StorageDefinition storage, Storage.Space space, long freeBytes) {
+    return space.total() > 0 && freeBytes < MIN_FREE_BYTES
+        ? new Result(State.FULL, "storage '" + storage.id() + "' is full")
+        : USABLE;
+  }
+
+  private static Result missing(VolumeId volume) {
+    return new Result(State.MISSING, "volume '" + volume + "' does not exist on this node");
+  }
+
+  private static Result unavailable(StorageId storage, String why) {
+    String name = "storage '" + storage + "'";
+    return new Result(
+        State.UNAVAILABLE, name + " is not available: " + why.replace(name + ": ", ""));
+  }
+}
