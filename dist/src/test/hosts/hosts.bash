@@ -6,15 +6,16 @@
 test=$1
 suites=("${@:2}")
 [ "$(id -u)" = 0 ] || { echo "test-$test: the hosts need root" >&2; exit 1; }
-package=$(find "$root/dist/target" -maxdepth 1 -name 'quorate_*.deb' -printf '%T@ %p\n' | sort -n | tail -n 1 | cut -d ' ' -f 2)
-[ -n "$package" ] || { echo "test-$test: there is no package yet: run ./package" >&2; exit 1; }
+log=$root/dist/target/$test.log
+# shellcheck source=dist/src/test/hosts/steps.bash
+source "$root/dist/src/test/hosts/steps.bash"
+package=$(newest_package)
 systems=()
 for suite in "${suites[@]}"; do
   systems+=("$("$root/bin/debian-root" "$suite" "$(dpkg-deb -f "$package" Depends)")")
 done
 
 work=$(mktemp -d "$root/dist/target/$test.XXXXXX")
-log=$root/dist/target/$test.log
 password=$(tr -dc a-z0-9 </dev/urandom | head -c 16 || true)
 # Not 'quorate-...': the lab removes namespaces that are called so.
 readonly switch=$test$$
@@ -33,20 +34,6 @@ on() { # node, command: as root of that host
       env -i HOME=/root TERM=dumb DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"
   fi
 }
-within() { # seconds, command: until it succeeds
-  local end=$((SECONDS + $1))
-  shift
-  until "$@"; do
-    [ "$SECONDS" -lt "$end" ] || { echo "did not come true in time: $*"; return 1; }
-    sleep 0.3
-  done
-}
-says() { # pattern, node, command
-  local pattern=$1
-  shift
-  on "$@" 2>&1 | tee -a /dev/stderr | grep -- "$pattern" >/dev/null # -q would end before it has read all
-}
-gone() { ! kill -0 "$1" 2>/dev/null; }
 
 clean() {
   local node
@@ -83,6 +70,7 @@ prepare() { # node
   ip -n "$(space "$node")" link set eth0 up
   printf '127.0.0.1 localhost\n10.89.0.1 %s1\n10.89.0.2 %s2\n10.89.0.3 %s3\n' "$host" "$host" "$host" >"$at/root/etc/hosts"
   echo "$host$node" >"$at/root/etc/hostname"
+  echo 'tmpfs /run tmpfs nosuid,nodev,noexec,mode=755 0 0' >>"$at/root/etc/fstab" # as Debian's initramfs mounts it
   chroot "$at/root" chpasswd <<<"root:$password"
   cp "$package" "$at/root/root/"
 }
@@ -111,6 +99,7 @@ power_on() { # node
     --capability=all --tmpfs=/dev/shm:mode=1777 -b >"$at/console" 2>&1 </dev/null &
   echo $! >"$at/nspawn"
   within 60 booted "$node"
+  says noexec "$node" findmnt -no OPTIONS /run
   on "$node" touch /dev/watchdog # a plain file takes the place of the device
   # What stands in /sys of a container is the network of this machine.
   on "$node" mount -t sysfs sysfs /mnt
@@ -151,37 +140,3 @@ cluster_is_formed() { # the first node, the others
 }
 
 runs() { says 'status: running' "$1" qm status 100 2>/dev/null; } # node: whether guest 100 runs there
-
-failed=0
-independent=() # steps whose failure leaves the hosts fit for the later ones
-
-# After any other failure the remaining steps cannot run, and are reported as skipped, which fails too.
-run() { # functions; their names are what it shows
-  local function started name code cases='' blocker='' report=${QUORATE_TEST_REPORTS:-$root/dist/target/reports}/TEST-$test.xml
-  for function in "$@"; do
-    started=$SECONDS
-    name=${function//_/ }
-    if [ -n "$blocker" ]; then
-      cases+="  <testcase classname=\"$test\" name=\"$name\"><skipped message=\"needs '$blocker'\"/></testcase>"$'\n'
-      continue
-    fi
-    echo "== $name" >>"$log"
-    set +e
-    (set -eE; "$function") >>"$log" 2>&1
-    code=$?
-    set -e
-    cases+="  <testcase classname=\"$test\" name=\"$name\" time=\"$((SECONDS - started))\">"
-    if [ $code = 0 ]; then
-      printf '%4d s  %s\n' $((SECONDS - started)) "$name"
-    else
-      failed=1
-      [[ " ${independent[*]} " == *" $function "* ]] || blocker=$name
-      cases+="<failure message=\"see dist/target/$test.log\"/>"
-      printf 'FAILED  %s; the end of the log:\n' "$name"
-      tail -n 15 "$log"
-    fi
-    cases+="</testcase>"$'\n'
-  done
-  mkdir -p "${report%/*}"
-  printf '<testsuite name="%s">\n%s</testsuite>\n' "$test" "$cases" >"$report"
-}
