@@ -6,7 +6,7 @@
  * TCG the guest's own clocks stop with the machine). It takes commands on its console and obeys the power button.
  *
  * Kernel command line: hb.name=NAME hb.ip=ADDRESS/PREFIX hb.udp=ADDRESS:PORT (all optional);
- * hb.memory=N writes N MB a second to 32 MiB of its memory.
+ * hb.memory=N writes N MB a second to 32 MiB of its memory; hb.pause=N waits N ms more after each record and datagram.
  * Disk, sectors of 512 bytes: 0 the newest record; 1 the last foreign record seen and, in its field errors, how many;
  * 2 how often the guest booted; 2048 + (n % 8192) a ring of records. Layout of a record: struct record, little endian.
  */
@@ -62,6 +62,7 @@ static char udp_target[64];
 static uint8_t boot_id[16];
 static volatile uint64_t counter, errors, violations, latency_max_us, boot_number;
 static volatile int stopping;
+static useconds_t pause_us;
 static pthread_mutex_t console = PTHREAD_MUTEX_INITIALIZER;
 
 static void say(const char *format, ...) {
@@ -162,7 +163,7 @@ static void *send_datagrams(void *unused) {
     int length = snprintf(text, sizeof text, "%s %02x%02x%02x%02x %llu %llu\n", name, boot_id[0], boot_id[1], boot_id[2],
                           boot_id[3], (unsigned long long)sequence, (unsigned long long)counter);
     sendto(fd, text, (size_t)length, 0, (struct sockaddr *)&to, sizeof to);
-    usleep(UDP_PERIOD_US);
+    usleep(UDP_PERIOD_US + pause_us);
   }
   return 0;
 }
@@ -271,6 +272,7 @@ static void *write_disk(void *unused) {
     uint64_t us = (clock_ns(CLOCK_MONOTONIC) - start_ns) / 1000;
     if (us > latency_max_us) latency_max_us = us;
     if (us < DISK_PERIOD_US) usleep((useconds_t)(DISK_PERIOD_US - us));
+    if (pause_us) usleep(pause_us);
   }
   close(fd);
   return 0;
@@ -371,6 +373,8 @@ int main(void) {
   load_modules();
   argument("hb.name", name, sizeof name);
   argument("hb.udp", udp_target, sizeof udp_target);
+  char pause_ms[16];
+  if (argument("hb.pause", pause_ms, sizeof pause_ms)) pause_us = (useconds_t)atoi(pause_ms) * 1000;
   choose_boot_id();
   set_up_network();
   void *(*const threads[])(void *) = {write_disk, send_datagrams, watch_power_button, write_memory};
