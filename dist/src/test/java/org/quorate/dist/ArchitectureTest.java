@@ -91,6 +91,7 @@ class ArchitectureTest {
           "org.quorate.ha.round",
           "org.quorate.ha.rules",
           "org.quorate.ha.scheduling",
+          "org.quorate.ha.shutdown",
           "org.quorate.ha.situation",
           "org.quorate.ha.status",
           "org.quorate.lab.history",

@@ -2,6 +2,7 @@ package org.quorate.ha.daemon;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,22 @@ public final class HaDaemon {
   private static final List<String> LIST_JOBS =
       List.of("systemctl", "list-jobs", "--no-legend", "--no-pager");
 
+  /** As {@code TimeoutStopSec} of the unit: a daemon that hangs for so long is killed. */
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(100);
+
   private HaDaemon() {}
+
+  private static final class Systemd implements NodeShutdown.ServiceManager {
+    @Override
+    public boolean stopsOtherGuests() {
+      return ShutdownKind.jobs(LIST_JOBS).contains("quorate-guests.service");
+    }
+
+    @Override
+    public void extendTimeout() {
+      ServiceManager.extendTimeout(STOP_TIMEOUT);
+    }
+  }
 
   /** Takes no arguments: everything is in the cluster's files. */
   public static void main(String[] arguments) throws InterruptedException {
@@ -185,8 +201,12 @@ public final class HaDaemon {
         new ShutdownRequest(ShutdownKind.ask(LIST_JOBS), node.shutdownPolicy());
     LOG.info("asked to end: {}", request);
     try {
-      if (!node.shutDown(request)) {
-        LOG.warn("the machines did not end in time; the watchdog stays armed");
+      boolean closed =
+          request.kind() == ShutdownRequest.Kind.RESTART_DAEMON
+              ? node.shutDown(request)
+              : node.shutDownNode(request, new Systemd());
+      if (!closed) {
+        LOG.warn("the HA managers did not end in order; the watchdog stays armed");
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

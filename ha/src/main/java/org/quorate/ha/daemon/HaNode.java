@@ -51,6 +51,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds storageRounds;
   private final Rounds agentLease;
   private final Rounds managerLease;
+  private final Guests guests;
+  private final GuestGuard guard;
+  private final ShutdownPeers peers;
+  private final Rounds announcement;
 
   HaNode(
       HaSettings settings,
@@ -116,6 +120,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 new Links()::to,
                 HaNode::monotonicMs,
                 node.fencer()::expect));
+    this.guests = guests;
+    this.guard = guard;
+    this.peers = new ShutdownPeers(node);
+    this.announcement = new Rounds("running", settings.period(), peers::announceRunning);
     this.lossReads = new Rounds("losses", settings.period(), fencer::readLosses);
     this.storagePreparations =
         new Rounds("storage-fences", settings.period(), fencer::prepareStorages);
@@ -142,6 +150,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
 
   private List<Rounds> rounds() {
     return List.of(
+        announcement,
         deviceReads,
         lossReads,
         storagePreparations,
@@ -211,7 +220,19 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     }
   }
 
-  /** Ends both machines in order; false when they needed longer than allowed. */
+  /** Ends HA on a node that powers off or reboots; false if the watchdog stays armed. */
+  boolean shutDownNode(ShutdownRequest request, NodeShutdown.ServiceManager host)
+      throws InterruptedException {
+    Runnable wake =
+        () -> {
+          wakeCrm();
+          wakeLrm();
+        };
+    NodeShutdown.Managers managers = new NodeShutdown.Managers(crm, lrm, wake);
+    return new NodeShutdown(node, settings, managers, guests, guard, peers, host).run(request);
+  }
+
+  /** Ends both machines for a restart of the daemon; false when they needed longer than allowed. */
   boolean shutDown(ShutdownRequest request) throws InterruptedException {
     crm.shutDown();
     lrm.shutDown(request);

@@ -21,7 +21,8 @@ import org.quorate.ha.guestcalls.LocalApi;
  * @param watchdog the device that resets this node, unless quorate.cfg names another
  * @param agents where fence agents are
  * @param period of a round when nothing happens; shorter where the lease asks for it
- * @param shutdownMax how long an orderly end may take; systemd kills after 90 s
+ * @param shutdownMax how long the end may take at a restart of the daemon, and how long a node that
+ *     goes down waits for managers that make no progress; systemd kills after 100 s
  * @param fencing numbers of the fencing decisions
  */
 public record HaSettings(

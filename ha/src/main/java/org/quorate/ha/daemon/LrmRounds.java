@@ -16,6 +16,7 @@ import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Question;
 import org.quorate.ha.Step;
+import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.Resources;
 import org.quorate.ha.guestcalls.GuestGuard;
@@ -77,7 +78,7 @@ final class LrmRounds implements Rounds.Round {
 
   private final StatusRewriting<LrmStatus> rewriting = new StatusRewriting<>();
 
-  /** Set once, by the daemon's end. */
+  /** Set by the daemon's end; replaced when no other node will take the guests. */
   private volatile @Nullable ShutdownRequest shutdown;
 
   /** Jobs whose results the others cannot read yet; emptied when this node's status was written. */
@@ -217,7 +218,7 @@ final class LrmRounds implements Rounds.Round {
     Resources resources = reader.read(HaFiles.RESOURCES, files::resources);
     Set<ServiceId> known = resources == null ? Set.of() : resources.managed().keySet();
     Set<ServiceId> running = reader.read("guests", () -> guests.running(known));
-    Set<ServiceId> locked = reader.read("guests", () -> lockedGuests.among(own(resources)));
+    Set<ServiceId> locked = reader.read("guests", () -> inOtherHands(own(resources)));
     Integer workers = reader.read(HaFiles.DATACENTER, files::maxWorkers);
     orders.look(
         reader,
@@ -243,6 +244,13 @@ final class LrmRounds implements Rounds.Round {
         remedies.open(),
         hasLeftLock(),
         locked == null ? Set.of() : locked);
+  }
+
+  /** During a shutdown of the cluster quorate-api stops the guests, and they stay stopped. */
+  private Set<ServiceId> inOtherHands(Set<ServiceId> own) throws IOException {
+    return new ClusterShutdownMark(settings.run(), node.monotonicMs()).isSet()
+        ? own
+        : lockedGuests.among(own);
   }
 
   private Set<ServiceId> own(@Nullable Resources resources) {

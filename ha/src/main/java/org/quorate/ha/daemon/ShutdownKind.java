@@ -9,7 +9,8 @@ import org.quorate.model.io.ReadLimit;
 
 /** Why this daemon is asked to end: systemd's queued jobs tell whether the node goes down. */
 final class ShutdownKind {
-  private static final long ANSWER_MAX_MS = 3_000;
+  /** systemd is busy at a shutdown, and taking one for a restart would cost the guests. */
+  private static final long ANSWER_MAX_MS = 15_000;
 
   private ShutdownKind() {}
 
@@ -17,22 +18,26 @@ final class ShutdownKind {
    * Without an answer it counts as a restart of the daemon alone: services are kept as they are.
    */
   static Kind ask(List<String> listJobs) {
+    return kind(jobs(listJobs));
+  }
+
+  /** The list of systemd's jobs; empty without an answer. */
+  static String jobs(List<String> listJobs) {
     try {
       Process systemctl = new ProcessBuilder(listJobs).redirectErrorStream(true).start();
       systemctl.getOutputStream().close();
       if (!systemctl.waitFor(ANSWER_MAX_MS, TimeUnit.MILLISECONDS)) {
         systemctl.destroyForcibly();
-        return Kind.RESTART_DAEMON;
+        return "";
       }
-      return kind(
-          new String(
-              ReadLimit.DEFAULT.readBytes(systemctl.getInputStream(), "the output of systemctl"),
-              StandardCharsets.UTF_8));
+      return new String(
+          ReadLimit.DEFAULT.readBytes(systemctl.getInputStream(), "the output of systemctl"),
+          StandardCharsets.UTF_8);
     } catch (IOException unknown) {
-      return Kind.RESTART_DAEMON;
+      return "";
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      return Kind.RESTART_DAEMON;
+      return "";
     }
   }
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.Upid;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -23,7 +24,6 @@ import tools.jackson.databind.JsonNode;
 /** Guests of this node by way of quorate-api; whether one runs is seen at its process. */
 public final class ApiGuests implements Guests {
   private static final Logger LOG = LoggerFactory.getLogger(ApiGuests.class);
-  private static final int STOP_SECONDS_DEFAULT = 60;
   private static final Duration POLL = Duration.ofMillis(100);
 
   /** While quorate-api restarts; it listens again within seconds. */
@@ -47,6 +47,7 @@ public final class ApiGuests implements Guests {
   private final String node;
   private final TaskRecord tasks;
   private final Path nodes;
+  private final Path configs;
   private final Failures failures;
   private final Set<String> cancelled = ConcurrentHashMap.newKeySet();
 
@@ -69,6 +70,7 @@ public final class ApiGuests implements Guests {
   public ApiGuests(
       LocalApi api, Path run, NodeName self, Path nodes, Path tasks, Failures failures) {
     this.nodes = nodes;
+    this.configs = nodes.resolve(self.value()).resolve("qemu-server");
     this.failures = failures;
     this.api = api;
     this.processes = new RunningGuests(run, Path.of("/proc"));
@@ -107,7 +109,7 @@ public final class ApiGuests implements Guests {
   @Override
   public boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds) {
     boolean force = timeoutSeconds != null && timeoutSeconds == 0;
-    int seconds = timeoutSeconds == null ? STOP_SECONDS_DEFAULT : timeoutSeconds;
+    int seconds = timeoutSeconds == null ? GuestTimes.shutdownSeconds(config(sid)) : timeoutSeconds;
     String action = force ? STOP : SHUTDOWN;
     Duration limit = TASK_MARGIN.plusSeconds(seconds);
     var earlier = awaitEarlier(sid, action, limit);
@@ -117,6 +119,15 @@ public final class ApiGuests implements Guests {
       var unused = task(sid, action, parameters, limit);
     }
     return !processes.runs(sid);
+  }
+
+  /** The guest's configuration; empty if it cannot be read. */
+  private String config(ServiceId sid) {
+    try {
+      return ReadLimit.DEFAULT.readString(configs.resolve(sid.name() + ".conf"));
+    } catch (IOException unreadable) {
+      return "";
+    }
   }
 
   @Override

@@ -34,7 +34,8 @@ public interface Guests {
   /**
    * Shuts the guest down, by force after the timeout; true = it does not run.
    *
-   * @param timeoutSeconds null = the usual 60 s; 0 = by force at once
+   * @param timeoutSeconds null = {@code down} of the guest's {@code startup}, else 60 s; 0 = by
+   *     force at once
    */
   boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds);
 

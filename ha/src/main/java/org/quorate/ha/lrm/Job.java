@@ -12,7 +12,7 @@ import org.quorate.model.ServiceId;
  *     to nobody
  * @param command the service state to bring about
  * @param target where a migrate or relocate goes
- * @param timeoutSeconds a stop may take; null = the usual 60 s; 0 = at once by force
+ * @param timeoutSeconds a stop may take; null = the guest's own time; 0 = at once by force
  */
 public record Job(
     ServiceId service,

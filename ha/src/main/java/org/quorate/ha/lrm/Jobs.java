@@ -17,6 +17,7 @@ import org.quorate.ha.Unanswered;
 import org.quorate.ha.status.ExitCode;
 import org.quorate.ha.status.JobResult;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
@@ -178,6 +179,24 @@ final class Jobs {
                 queue.put(sid, new Job(sid, null, ServiceState.REQUEST_STOP, null, null));
               }
             });
+  }
+
+  /** Drops the jobs that have not begun, and the count of failed stops. */
+  void forgetQueue() {
+    queue.clear();
+    passedOver.clear();
+    shutdownErrors = 0;
+  }
+
+  /** Queues a stop for each running guest that has no job; nothing more once a stop has failed. */
+  void queueStopsOfRunning() {
+    for (ServiceId sid : reading.runningGuests()) {
+      ServiceConfig config = reading.services() == null ? null : reading.services().get(sid);
+      boolean managed = config != null && config.requested() != RequestedState.IGNORED;
+      if (managed && shutdownErrors == 0 && !running.containsKey(sid)) {
+        queue.putIfAbsent(sid, new Job(sid, null, ServiceState.REQUEST_STOP, null, null));
+      }
+    }
   }
 
   /** Begins queued jobs as far as workers are free; who was passed over oftenest comes first. */

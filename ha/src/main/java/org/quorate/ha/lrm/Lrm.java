@@ -165,7 +165,14 @@ public final class Lrm {
     if (asked != null && shutdown == null) {
       shutdown = asked;
       prepareShutdown(asked);
+    } else if (asked != null && asked.noTakeover() && !hasNoTakeover()) {
+      shutdown = asked; // the mode stays: leaving maintenance would bring guests back here
+      jobs.forgetQueue();
     }
+  }
+
+  private boolean hasNoTakeover() {
+    return shutdown != null && shutdown.noTakeover();
   }
 
   /** Takes over what the master says; false when that cannot be read. */
@@ -210,7 +217,8 @@ public final class Lrm {
       case WAIT_FOR_AGENT_LOCK -> {
         boolean needed =
             active() > 0 || mustArmFirst(seen) || runsUnasked(seen) || mayRecoverSoon();
-        boolean wanted = mode != LrmMode.DISARM && !fenceRequested() && needed;
+        boolean disarmed = mode == LrmMode.DISARM || hasNoTakeover() && seen.disarm() != null;
+        boolean wanted = !disarmed && !fenceRequested() && needed;
         if (wanted && reading.quorate() && takeLock()) {
           become(LrmState.ACTIVE);
         }
@@ -324,6 +332,10 @@ public final class Lrm {
   }
 
   private void work() {
+    if (hasNoTakeover() && state != LrmState.WAIT_FOR_AGENT_LOCK) {
+      stopGuestsAndExit();
+      return;
+    }
     switch (state) {
       case WAIT_FOR_AGENT_LOCK -> {
         giveBackLeftLock();
@@ -394,6 +406,21 @@ public final class Lrm {
     }
   }
 
+  /** Without its lock, or after a failed stop, the LRM leaves the watchdog armed. */
+  private void stopGuestsAndExit() {
+    boolean locked = state != LrmState.LOST_AGENT_LOCK;
+    jobs.queueStopsOfRunning();
+    if (noWorkLeft() && (reading.fresh() || !locked)) {
+      if (locked && jobs.shutdownErrors == 0) {
+        releaseLock();
+      }
+      exit();
+    }
+    if (locked) {
+      writeStatus();
+    }
+  }
+
   private void workWithoutLock() {
     if (shutdown == null) {
       return; // and the watchdog stays unfed: that is what fences this node
@@ -435,7 +462,9 @@ public final class Lrm {
         };
     if (nodeGoesDown) {
       report(HaEvent.of("shutdown_requested", "policy", request.policy().text()));
-      if (request.policy() != ShutdownRequest.Policy.MIGRATE) {
+      if (request.noTakeover()) {
+        jobs.forgetQueue();
+      } else if (request.policy() != ShutdownRequest.Policy.MIGRATE) {
         jobs.queueStopsOfAll(seen);
       }
     }

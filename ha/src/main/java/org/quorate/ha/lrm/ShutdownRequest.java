@@ -2,8 +2,23 @@ package org.quorate.ha.lrm;
 
 import java.util.Locale;
 
-/** What an LRM was asked to prepare for, with {@code datacenter.cfg}'s shutdown policy. */
-public record ShutdownRequest(Kind kind, Policy policy) {
+/**
+ * What an LRM was asked to prepare for, with {@code datacenter.cfg}'s shutdown policy.
+ *
+ * @param noTakeover the node goes down and no other node will take its guests: the LRM stops those
+ *     that run and does not wait for a master
+ */
+public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover) {
+  /** A request that follows the policy. */
+  public ShutdownRequest(Kind kind, Policy policy) {
+    this(kind, policy, false);
+  }
+
+  /** The request that replaces this one when no other node will take the guests. */
+  public ShutdownRequest withoutTakeover() {
+    return new ShutdownRequest(kind, policy == Policy.MIGRATE ? Policy.CONDITIONAL : policy, true);
+  }
+
   /** Why the LRM ends. */
   public enum Kind {
     RESTART_DAEMON,

@@ -1,6 +1,7 @@
 package org.quorate.ha.daemon;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -29,6 +30,7 @@ import org.quorate.ha.files.Tree;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.locks.LockStore;
+import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -43,7 +45,7 @@ final class FakeCluster implements AutoCloseable {
   final Path etcPve;
   private final Path runs;
   private final Set<Integer> alive = ConcurrentHashMap.newKeySet();
-  private final Map<Integer, HaNode> daemons = new TreeMap<>();
+  private final Map<Integer, HaNode> daemons = new ConcurrentSkipListMap<>();
   private final Map<String, LockStore.Owner> locks = new HashMap<>();
   private long lockVersion;
 
@@ -82,7 +84,7 @@ final class FakeCluster implements AutoCloseable {
             settings,
             tree,
             name(id),
-            () -> info(id),
+            clusterOf(id),
             locksOf(id),
             guests(id),
             (sid, probe, limit) -> answersProbe(sid),
@@ -119,7 +121,7 @@ final class FakeCluster implements AutoCloseable {
         real.watchdog(),
         real.agents(),
         Duration.ofMillis(300),
-        Duration.ofSeconds(10),
+        shutdownMax,
         real.fencing());
   }
 
@@ -159,6 +161,36 @@ final class FakeCluster implements AutoCloseable {
       throw new IllegalStateException("no daemon on node" + id);
     }
     return daemon;
+  }
+
+  /** For daemons that are started afterwards. */
+  Duration shutdownMax = Duration.ofSeconds(10);
+
+  /** Runs when a guest is asked to shut down; the guest ends when it returns. */
+  volatile Runnable beforeStop = () -> {};
+
+  /** The status values, by node and key. */
+  private final Map<String, String> published = new ConcurrentHashMap<>();
+
+  private Cluster clusterOf(int id) {
+    return new Cluster() {
+      @Override
+      public Optional<ClusterInfo> info() {
+        return FakeCluster.this.info(id);
+      }
+
+      @Override
+      public boolean publish(String key, String text) {
+        published.put(name(id) + "/" + key, text);
+        return true;
+      }
+
+      @Override
+      public Optional<byte[]> published(NodeName node, String key) {
+        return Optional.ofNullable(published.get(node + "/" + key))
+            .map(text -> text.getBytes(StandardCharsets.UTF_8));
+      }
+    };
   }
 
   private Optional<ClusterInfo> info(int id) {
@@ -279,6 +311,7 @@ final class FakeCluster implements AutoCloseable {
 
       @Override
       public boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds) {
+        beforeStop.run();
         return running.remove(sid, id);
       }
 

@@ -12,6 +12,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,11 @@ public final class ServiceManager {
   /** The daemon was asked to end and does so in order. */
   public static void stopping() {
     tell(System.getenv(VARIABLE), "STOPPING=1");
+  }
+
+  /** The daemon is still at work: its start or stop may take this much longer, from now. */
+  public static void extendTimeout(Duration more) {
+    tell(System.getenv(VARIABLE), "EXTEND_TIMEOUT_USEC=" + more.toMillis() * 1_000);
   }
 
   /**

@@ -12,6 +12,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.guestcalls.ApiGuests;
+import org.quorate.ha.guestcalls.GuestTimes;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.guestcalls.RunningGuests;
 import org.quorate.ha.guestcalls.host.HostTasks.Work;
@@ -30,7 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class HostGuests implements Guests {
   private static final Logger LOG = LoggerFactory.getLogger(HostGuests.class);
-  private static final int STOP_SECONDS_DEFAULT = 60;
   private static final Duration POLL = Duration.ofMillis(100);
 
   /** A start or a shutdown beyond its own timeout; a migration may take hours. */
@@ -97,16 +97,17 @@ public final class HostGuests implements Guests {
 
   @Override
   public boolean start(ServiceId sid) {
-    boolean begun = awaitEarlier(sid, Work.START, MARGIN);
+    Duration limit = MARGIN.plus(GuestTimes.startOfMemory(config(sid)));
+    boolean begun = awaitEarlier(sid, Work.START, limit);
     if (!begun || !runs(sid)) {
-      var unused = call(sid, Work.START, List.of(), MARGIN);
+      var unused = call(sid, Work.START, List.of(), limit);
     }
     return runs(sid);
   }
 
   @Override
   public boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds) {
-    int seconds = timeoutSeconds == null ? STOP_SECONDS_DEFAULT : timeoutSeconds;
+    int seconds = timeoutSeconds == null ? GuestTimes.shutdownSeconds(config(sid)) : timeoutSeconds;
     boolean force = seconds == 0;
     Duration limit = MARGIN.plusSeconds(seconds);
     Work work = force ? Work.STOP : Work.SHUTDOWN;
@@ -139,6 +140,15 @@ public final class HostGuests implements Guests {
       options.addAll(List.of("--online", "1"));
     }
     return call(sid, Work.MIGRATE, options, MOVE_MAX) && isAt(sid, target);
+  }
+
+  /** The guest's configuration; empty if it cannot be read. */
+  private String config(ServiceId sid) {
+    try {
+      return files.tree().read(HaFiles.guestPath(sid, self)).orElse("");
+    } catch (IOException unreadable) {
+      return "";
+    }
   }
 
   private boolean isNode(NodeName node) {

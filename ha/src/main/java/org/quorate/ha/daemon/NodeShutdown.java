@@ -1,0 +1,287 @@
+package org.quorate.ha.daemon;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.fencing.lease.WatchdogUse.Holder;
+import org.quorate.ha.LockName;
+import org.quorate.ha.files.ClusterShutdownMark;
+import org.quorate.ha.guestcalls.GuestGuard;
+import org.quorate.ha.guestcalls.Guests;
+import org.quorate.ha.lrm.Job;
+import org.quorate.ha.lrm.ShutdownRequest;
+import org.quorate.ha.shutdown.JobProgress;
+import org.quorate.ha.shutdown.Phase;
+import org.quorate.ha.shutdown.ShutdownView;
+import org.quorate.ha.status.LrmState;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.watchdog.Protection;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The end of quorate-ha on a node that powers off or reboots. Corosync and the cluster file system
+ * stop only after it, so the node keeps its vote until this is done.
+ *
+ * <ol>
+ *   <li>The LRM stops or migrates the HA guests, with no time limit while it makes progress and its
+ *       lease is refreshed. If nobody can take them over, it stops them.
+ *   <li>HA guests that the LRM was not in charge of, as when HA is disarmed, are shut down.
+ *   <li>The node waits for its other guests, and then for the nodes that need its vote.
+ * </ol>
+ *
+ * <p>The lease stays in force throughout: a node that loses quorum kills its HA guests as ever.
+ */
+final class NodeShutdown {
+  private static final Logger LOG = LoggerFactory.getLogger("shutdown");
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /** Until every member has a published phase; it takes milliseconds. */
+  private static final long SETTLE_MS = 1_000;
+
+  /** A shorter loss of quorum is a change of the membership, or a link that fails over. */
+  private static final long QUORUM_LOST_MS = 5_000;
+
+  /** The service manager of the host. */
+  interface ServiceManager {
+    /** Whether the guests outside HA are still being shut down. */
+    boolean stopsOtherGuests();
+
+    /** Keeps the service manager from killing this daemon for taking too long. */
+    void extendTimeout();
+  }
+
+  /** The two managers of this node. */
+  record Managers(CrmRounds crm, LrmRounds lrm, Runnable wake) {
+    boolean ended() {
+      return crm.ended() && lrm.ended();
+    }
+  }
+
+  private final Node node;
+  private final HaSettings settings;
+  private final Managers managers;
+  private final Guests guests;
+  private final GuestGuard guard;
+  private final ShutdownPeers peers;
+  private final ServiceManager host;
+
+  /** What the other nodes are told. */
+  private Phase phase = Phase.STOPPING;
+
+  /** When this node last had quorum, or the shutdown began. */
+  private long quorateMs;
+
+  NodeShutdown(
+      Node node,
+      HaSettings settings,
+      Managers managers,
+      Guests guests,
+      GuestGuard guard,
+      ShutdownPeers peers,
+      ServiceManager host) {
+    this.node = node;
+    this.settings = settings;
+    this.managers = managers;
+    this.guests = guests;
+    this.guard = guard;
+    this.peers = peers;
+    this.host = host;
+    this.quorateMs = nowMs();
+  }
+
+  /** Returns whether the watchdog is closed. */
+  boolean run(ShutdownRequest request) throws InterruptedException {
+    peers.announce(phase);
+    endManagers(request);
+    if (!peers.managerStatus().leavesAlone()) { // else they are among the other guests
+      shutDownRemaining();
+    }
+    while (host.stopsOtherGuests()) {
+      pause();
+    }
+    shutDownRemaining();
+    boolean closed = closeWatchdog();
+    keepVote();
+    return closed;
+  }
+
+  private void endManagers(ShutdownRequest asked) throws InterruptedException {
+    managers.crm().shutDown();
+    managers.wake().run();
+    long beganMs = nowMs();
+    // No migration is to begin towards nodes that got the same command.
+    while (asked.policy() == ShutdownRequest.Policy.MIGRATE && nowMs() - beganMs < SETTLE_MS) {
+      pause();
+    }
+    ShutdownRequest request = asked;
+    JobProgress progress = new JobProgress(nowMs());
+    do {
+      Collection<Job> jobs = protectedJobs();
+      boolean stalled = progress.stalledMs(jobs, nowMs()) > settings.shutdownMax().toMillis();
+      if (request.noTakeover()) {
+        if (stalled) {
+          LOG.warn("the HA managers of this node do not end: going on without them");
+          return;
+        }
+        jobs.stream()
+            .filter(job -> job.command() == ServiceState.MIGRATE)
+            .forEach(job -> guests.cancel(job.service()));
+      } else {
+        Optional<String> why = whyNoTakeover(stalled);
+        if (why.isPresent()) {
+          LOG.info("the HA guests of this node are shut down, not handed over: {}", why.get());
+          request = request.withoutTakeover();
+          progress = new JobProgress(nowMs());
+        }
+      }
+      managers.lrm().shutDown(request);
+      managers.wake().run();
+      pause();
+    } while (!managers.ended());
+  }
+
+  /** The LRM's running jobs; none once its lease has ended, for then its rounds may hang. */
+  private Collection<Job> protectedJobs() {
+    return node.watchdog().armedBy(Holder.LRM)
+        ? managers.lrm().lastRound().map(last -> last.memory().running().values()).orElse(List.of())
+        : List.of();
+  }
+
+  private Optional<String> whyNoTakeover(boolean stalled) {
+    if (new ClusterShutdownMark(settings.run(), node.monotonicMs()).isSet()) {
+      return Optional.of("the whole cluster is shutting down");
+    }
+    if (peers.managerStatus().disarm() != null) {
+      return Optional.of("HA is disarmed");
+    }
+    Optional<ShutdownView> view = peers.view().filter(ShutdownView::quorate);
+    if (view.isPresent()) {
+      quorateMs = nowMs();
+    }
+    if (view.isPresent() && !view.get().othersTakeOver()) {
+      return Optional.of("the nodes that stay up will have no quorum");
+    }
+    if (nowMs() - quorateMs >= QUORUM_LOST_MS || hasLostItsGuests()) {
+      return Optional.of("this node has lost its quorum or its lock");
+    }
+    return stalled
+        ? Optional.of("no node has taken one for " + settings.shutdownMax().toSeconds() + " s")
+        : Optional.empty();
+  }
+
+  private boolean hasLostItsGuests() {
+    return !node.watchdog().armedBy(Holder.LRM)
+        && managers
+            .lrm()
+            .lastRound()
+            .filter(last -> last.memory().state() == LrmState.LOST_AGENT_LOCK)
+            .isPresent();
+  }
+
+  /** Stopping a guest needs neither the lock nor quorum. */
+  private void shutDownRemaining() throws InterruptedException {
+    List<Thread> stops =
+        runningHaGuests().stream()
+            .map(sid -> Thread.ofVirtual().name("stop " + sid).start(() -> shutDown(sid)))
+            .toList();
+    while (stops.stream().anyMatch(Thread::isAlive)) {
+      pause();
+    }
+  }
+
+  private void shutDown(ServiceId sid) {
+    LOG.info("{} still runs: shutting it down", sid);
+    if (!guests.stop(sid, null)) {
+      LOG.error("{} could not be stopped: see its task log", sid);
+    }
+  }
+
+  private Set<ServiceId> runningHaGuests() {
+    Set<ServiceId> services = new HashSet<>();
+    try {
+      node.files()
+          .resources()
+          .managed()
+          .forEach(
+              (sid, config) -> {
+                if (config.requested() != RequestedState.IGNORED) {
+                  services.add(sid);
+                }
+              });
+    } catch (IOException | InvalidInput unreadable) {
+      GuestGuard.read(settings.run().resolve(Protection.GUESTS)).ifPresent(services::addAll);
+    }
+    try {
+      return guests.running(services);
+    } catch (IOException unknown) {
+      LOG.warn("cannot tell which HA guests still run: {}", unknown.getMessage());
+      return Set.of();
+    }
+  }
+
+  /**
+   * An LRM that has lost its lock, or could not stop a guest, leaves the watchdog armed. It is
+   * closed on the same proof as at the end of a lease: no HA guest runs, and none can come up.
+   */
+  private boolean closeWatchdog() throws InterruptedException {
+    long beganMs = nowMs();
+    while (node.watchdog().armedBy(Holder.LRM)) {
+      if (!managers.lrm().ended() || nowMs() - beganMs > settings.shutdownMax().toMillis()) {
+        return false;
+      }
+      if (guard.stopAll()) {
+        try {
+          node.watchdog().release(Holder.LRM);
+          if (node.quorate()) {
+            node.locks().release(LockName.agent(node.self()), node.id());
+          }
+        } catch (IOException failed) {
+          LOG.warn("cannot release the watchdog and the lock: {}", failed.getMessage());
+        }
+      }
+      pause();
+    }
+    return !node.watchdog().state().armed();
+  }
+
+  /** Announces that this node leaves, and leaves if that still harms nobody a moment later. */
+  private void keepVote() throws InterruptedException {
+    long beganMs = nowMs();
+    long changedMs = beganMs;
+    Set<NodeName> logged = Set.of();
+    for (var view = peers.view(); view.isPresent(); view = peers.view()) {
+      long waitedMs = nowMs() - beganMs;
+      Phase next = view.get().next(phase, waitedMs);
+      changedMs = next == phase ? changedMs : nowMs();
+      phase = next;
+      Set<NodeName> needy = view.get().waitsFor(waitedMs);
+      if (needy.isEmpty() && nowMs() - changedMs >= SETTLE_MS) {
+        return;
+      }
+      if (!needy.isEmpty() && !needy.equals(logged)) {
+        LOG.info("this node stays in the cluster for the guests of {}", needy);
+        logged = needy;
+      }
+      pause();
+    }
+  }
+
+  private void pause() throws InterruptedException {
+    peers.announce(phase);
+    host.extendTimeout();
+    Thread.sleep(POLL);
+  }
+
+  private long nowMs() {
+    return node.monotonicMs().getAsLong();
+  }
+}

@@ -1,0 +1,158 @@
+package org.quorate.ha.daemon;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.shutdown.Phase;
+import org.quorate.ha.shutdown.ShutdownView;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.Flag;
+
+/**
+ * Publishes this node's shutdown phase as a status value, and reads those of the other members. A
+ * value that is no longer renewed does not count: a crashed daemon must not hold up other nodes.
+ */
+final class ShutdownPeers {
+  private static final String KEY = "ha-shutdown";
+
+  /** The phase, and the publisher's wall clock in seconds. */
+  private static final Pattern VALUE =
+      Pattern.compile("(RUNNING|STOPPING|WAITING|LEAVING) ([0-9]{1,12})");
+
+  /** The last value of a node has to last until its Corosync has stopped. */
+  private static final Duration LIFETIME = Duration.ofSeconds(120);
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final Node node;
+
+  /** The value last read of each node. */
+  private final Map<NodeName, String> read = new HashMap<>();
+
+  /** When each node's value was seen to change: this does not depend on its clock. */
+  private final Map<NodeName, Long> changedMs = new HashMap<>();
+
+  /** What this process published last; empty until it has. */
+  private String published = "";
+
+  ShutdownPeers(Node node) {
+    this.node = node;
+  }
+
+  /** Replaces the value of this node's last shutdown; returns when to be called again. */
+  synchronized Duration announceRunning() {
+    if (published.isEmpty()) {
+      announce(Phase.RUNNING);
+    }
+    return published.isEmpty() ? RETRY : LIFETIME;
+  }
+
+  /** Publishes the phase, at most once a second unless it changes. */
+  synchronized void announce(Phase phase) {
+    String value = phase + " " + Instant.now().getEpochSecond();
+    if (!value.equals(published) && node.cluster().publish(KEY, value)) {
+      published = value;
+    }
+  }
+
+  /** Empty on a node without a cluster, and while the cluster file system is down. */
+  Optional<ShutdownView> view() {
+    return node.cluster().info().filter(ClusterInfo::clustered).map(this::view);
+  }
+
+  private ShutdownView view(ClusterInfo info) {
+    ManagerStatus status = managerStatus();
+    Map<NodeName, Phase> others = new HashMap<>();
+    Set<NodeName> withHaGuests = new HashSet<>();
+    List<NodeName> members =
+        info.nodes().stream().filter(ClusterNode::member).map(ClusterNode::name).toList();
+    for (NodeName member : members) {
+      if (!member.equals(node.self())) {
+        others.put(member, phase(member));
+      }
+      if (status.active(member) > 0) {
+        withHaGuests.add(member);
+      }
+    }
+    Votes votes = votes(info);
+    boolean lowered = info.quorate() && !votes.isQuorate(members, true);
+    return new ShutdownView(
+        node.self(),
+        lowered ? votes.expectingOnly(members) : votes,
+        info.quorate(),
+        others,
+        withHaGuests,
+        // Beside Proxmox VE nobody publishes the witness's vote.
+        value(node.self(), Votes.WITNESS_KEY).map(Flag::isOn).orElse(true),
+        hasCeph());
+  }
+
+  private Phase phase(NodeName member) {
+    String value = value(member, KEY).orElse("");
+    long nowMs = node.monotonicMs().getAsLong();
+    String before = read.put(member, value);
+    if (before != null && !before.equals(value)) {
+      changedMs.put(member, nowMs);
+    }
+    Matcher parts = VALUE.matcher(value);
+    if (!parts.matches()) {
+      return Phase.RUNNING;
+    }
+    long ageSeconds = Math.abs(Instant.now().getEpochSecond() - Long.parseLong(parts.group(2)));
+    Long changed = changedMs.get(member);
+    boolean current =
+        changed == null ? ageSeconds < LIFETIME.toSeconds() : nowMs - changed < LIFETIME.toMillis();
+    return current ? Phase.valueOf(parts.group(1)) : Phase.RUNNING;
+  }
+
+  private Optional<String> value(NodeName of, String key) {
+    return node.cluster()
+        .published(of, key)
+        .map(bytes -> new String(bytes, StandardCharsets.UTF_8).strip());
+  }
+
+  /** Empty if it cannot be read. */
+  ManagerStatus managerStatus() {
+    try {
+      return node.files().managerStatus();
+    } catch (IOException | InvalidInput unreadable) {
+      return ManagerStatus.empty();
+    }
+  }
+
+  private Votes votes(ClusterInfo info) {
+    Votes usual = Votes.oneEach(info.nodes().stream().map(ClusterNode::name).toList());
+    try {
+      return node.files()
+          .tree()
+          .read("corosync.conf")
+          .map(text -> Votes.of(CorosyncConf.parse(text)))
+          .orElse(usual);
+    } catch (IOException | InvalidInput unreadable) {
+      return usual;
+    }
+  }
+
+  private boolean hasCeph() {
+    try {
+      return node.files().tree().exists("ceph.conf");
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package org.quorate.ha.shutdown;
+
+/** How far a node has got with its shutdown, as it tells the other nodes. */
+public enum Phase {
+  /** It is not shutting down, or has not said so. */
+  RUNNING,
+  /** Its guests are shutting down or migrating. */
+  STOPPING,
+  /** It has no guests left, and keeps its vote for other nodes. */
+  WAITING,
+  /** It is about to leave the cluster: nobody may count on its vote. */
+  LEAVING
+}

@@ -1,0 +1,94 @@
+package org.quorate.ha.shutdown;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.model.NodeName;
+
+/**
+ * The cluster as a node that shuts down sees it, and what follows from that.
+ *
+ * @param others the other members
+ * @param withHaGuests nodes that have active HA services, and so lose them with their quorum
+ * @param witnessVotes whether the quorum device votes now
+ * @param servesStorage whether the nodes are each other's storage servers (Ceph)
+ */
+public record ShutdownView(
+    NodeName self,
+    Votes votes,
+    boolean quorate,
+    Map<NodeName, Phase> others,
+    Set<NodeName> withHaGuests,
+    boolean witnessVotes,
+    boolean servesStorage) {
+
+  /**
+   * How long a node keeps its vote for nodes that are not shutting down. UPS clients poll, so the
+   * nodes of one cluster begin some seconds apart.
+   */
+  public static final long GRACE_MS = 60_000;
+
+  public ShutdownView {
+    others = Map.copyOf(others);
+    withHaGuests = Set.copyOf(withHaGuests);
+  }
+
+  /** Whether the nodes that are not shutting down will have quorum, and so can take guests over. */
+  public boolean othersTakeOver() {
+    return votes.isQuorate(others(phase -> phase == Phase.RUNNING), witnessVotes);
+  }
+
+  /**
+   * The nodes whose guests would suffer if this node left now; empty when it may leave.
+   *
+   * @param waitedMs since this node has had no guests
+   */
+  public SortedSet<NodeName> waitsFor(long waitedMs) {
+    return waitsFor(others(phase -> phase != Phase.LEAVING), waitedMs);
+  }
+
+  /**
+   * The phase of a node without guests. When two nodes want to leave and only one may, the one with
+   * the greater name goes back to waiting.
+   */
+  public Phase next(Phase now, long waitedMs) {
+    SortedSet<NodeName> remaining = others(phase -> phase != Phase.LEAVING);
+    if (now == Phase.LEAVING) {
+      remaining.addAll(others(phase -> phase == Phase.LEAVING).tailSet(self));
+    }
+    return waitsFor(remaining, waitedMs).isEmpty() ? Phase.LEAVING : Phase.WAITING;
+  }
+
+  private SortedSet<NodeName> waitsFor(Set<NodeName> remaining, long waitedMs) {
+    SortedSet<NodeName> members = others(phase -> true);
+    members.add(self);
+    SortedSet<NodeName> needy = new TreeSet<>();
+    if (!quorate && !votes.isQuorate(members, witnessVotes)) {
+      return needy;
+    }
+    // The witness is not counted: when several nodes shut down, its host may be one of them.
+    if (servesStorage || !votes.isQuorate(remaining, false)) {
+      needy.addAll(others(phase -> phase == Phase.STOPPING));
+    }
+    if (waitedMs < GRACE_MS && !votes.isQuorate(remaining, witnessVotes)) {
+      others(phase -> phase == Phase.RUNNING).stream()
+          .filter(node -> servesStorage || withHaGuests.contains(node))
+          .forEach(needy::add);
+    }
+    return needy;
+  }
+
+  private SortedSet<NodeName> others(Predicate<Phase> wanted) {
+    SortedSet<NodeName> found = new TreeSet<>();
+    others.forEach(
+        (node, phase) -> {
+          if (wanted.test(phase)) {
+            found.add(node);
+          }
+        });
+    return found;
+  }
+}

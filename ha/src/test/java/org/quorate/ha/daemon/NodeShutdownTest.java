@@ -1,0 +1,215 @@
+package org.quorate.ha.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.fencing.kernel.SystemCalls;
+import org.quorate.ha.files.ClusterShutdownMark;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.Tree;
+import org.quorate.ha.lrm.ShutdownRequest;
+import org.quorate.ha.lrm.ShutdownRequest.Kind;
+import org.quorate.ha.lrm.ShutdownRequest.Policy;
+import org.quorate.model.ServiceId;
+
+/** Nodes power off while the guest of node2 takes as long to shut down as the test wants. */
+class NodeShutdownTest {
+  private static final ServiceId VM = ServiceId.parse("vm:100");
+
+  /** A node that may leave does so after six of its pauses. */
+  private static final int PAUSES_OF_A_WAITING_NODE = 15;
+
+  @TempDir Path directory;
+  private FakeCluster cluster;
+  private HaFiles files;
+  private final CompletableFuture<Void> guestIsDown = new CompletableFuture<>();
+  private final CompletableFuture<Void> buttonPressed = new CompletableFuture<>();
+
+  /** One node's shutdown; its end says whether the watchdog was closed. */
+  private final class PowerOff implements NodeShutdown.ServiceManager {
+    final AtomicInteger pauses = new AtomicInteger();
+    final Future<Boolean> end;
+
+    PowerOff(int id, Policy policy) {
+      HaNode daemon = cluster.daemon(id);
+      FutureTask<Boolean> task =
+          new FutureTask<>(
+              () -> {
+                boolean closed =
+                    daemon.shutDownNode(new ShutdownRequest(Kind.POWER_OFF_NODE, policy), this);
+                synchronized (cluster) {
+                  if (cluster.watchdogs.contains(id) || cluster.running.containsValue(id)) {
+                    cluster.violations.add("node" + id + " went off with a guest or watchdog");
+                  }
+                  cluster.cutPower(id);
+                }
+                return closed;
+              });
+      end = task;
+      Thread.ofVirtual().start(task);
+    }
+
+    @Override
+    public boolean stopsOtherGuests() {
+      return false;
+    }
+
+    @Override
+    public void extendTimeout() {
+      pauses.incrementAndGet();
+    }
+
+    void assertItKeepsWaiting(int more) {
+      int wanted = pauses.get() + more;
+      until("the node waits", () -> end.isDone() || pauses.get() >= wanted);
+      assertThat(end).isNotDone();
+    }
+
+    void assertItEnds() throws Exception {
+      until("the node is off", end::isDone);
+      assertThat(end.get()).as("the watchdog is closed").isTrue();
+    }
+  }
+
+  @BeforeEach
+  void aGuestRunsOnNode2() throws IOException {
+    cluster = new FakeCluster(directory);
+    cluster.shutdownMax = Duration.ofSeconds(3);
+    cluster.beforeStop =
+        () -> {
+          buttonPressed.complete(null);
+          guestIsDown.join();
+        };
+    files = new HaFiles(new Tree(cluster.etcPve, Duration.ofSeconds(5)));
+    Files.writeString(cluster.etcPve.resolve("ha/resources.cfg"), "vm: 100\n\tstate started\n");
+    Files.writeString(cluster.etcPve.resolve("nodes/node2/qemu-server/100.conf"), "memory: 96\n");
+    for (int id = 1; id <= 3; id++) {
+      cluster.start(id);
+    }
+    until(
+        "the guest runs",
+        () -> Boolean.TRUE.equals(files.managerStatus().services().get(VM).running()));
+  }
+
+  @AfterEach
+  void nobodyWasFencedOrWentOffTooEarly() {
+    guestIsDown.complete(null);
+    cluster.close();
+    assertThat(cluster.violations).isEmpty();
+    assertThat(cluster.agentRuns).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Policy.class)
+  void whenAllPowerOffOneEmptyNodeKeepsItsVoteAndTheGuestRunsAgainAfterwards(Policy policy)
+      throws Exception {
+    PowerOff one = new PowerOff(1, policy);
+    PowerOff two = new PowerOff(2, policy);
+    PowerOff three = new PowerOff(3, policy);
+    until("an empty node is off", () -> one.end.isDone() || three.end.isDone());
+    until("the guest shuts down", buttonPressed::isDone);
+    PowerOff waiting = one.end.isDone() ? three : one;
+    waiting.assertItKeepsWaiting(PAUSES_OF_A_WAITING_NODE);
+    assertThat(two.end).isNotDone();
+
+    guestIsDown.complete(null);
+    two.assertItEnds();
+    waiting.assertItEnds();
+
+    for (int id = 1; id <= 3; id++) {
+      cluster.powerOn(id);
+    }
+    until("the guest runs again", () -> cluster.running.containsKey(VM));
+  }
+
+  @Test
+  void theSecondEmptyNodeWaitsForANodeThatBeginsLater() throws Exception {
+    new PowerOff(1, Policy.CONDITIONAL).assertItEnds();
+    PowerOff three = new PowerOff(3, Policy.CONDITIONAL);
+    three.assertItKeepsWaiting(PAUSES_OF_A_WAITING_NODE);
+    guestIsDown.complete(null);
+    new PowerOff(2, Policy.CONDITIONAL).assertItEnds();
+    three.assertItEnds();
+  }
+
+  @Test
+  void aGuestMayTakeLongerThanARestartOfTheDaemon() throws Exception {
+    PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
+    two.assertItKeepsWaiting(40); // 8 s: more than twice the limit
+    assertThat(cluster.watchdogs).contains(2);
+    guestIsDown.complete(null);
+    two.assertItEnds();
+    until("the guest fails over", () -> cluster.running.containsKey(VM));
+  }
+
+  @Test
+  void aGuestThatCannotMigrateIsShutDown() throws Exception {
+    guestIsDown.complete(null);
+    new PowerOff(2, Policy.MIGRATE).assertItEnds();
+    assertThat(buttonPressed).isDone();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"freeze", "ignore"})
+  void aDisarmedNodeWaitsForItsGuestWithoutQuorum(String mode) throws Exception {
+    files.queueCommand("disarm-ha " + mode);
+    until("HA is disarmed", () -> files.managerStatus().isDisarmed());
+    until("no watchdog is armed", cluster.watchdogs::isEmpty);
+    new PowerOff(1, Policy.CONDITIONAL).assertItEnds();
+    cluster.cutPower(3);
+    PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
+    two.assertItKeepsWaiting(PAUSES_OF_A_WAITING_NODE);
+    assertThat(buttonPressed).isDone();
+    assertThat(cluster.watchdogs).isEmpty();
+    guestIsDown.complete(null);
+    two.assertItEnds();
+  }
+
+  @Test
+  void aNodeThatLosesQuorumGoesOffWhenItsGuestIsGone() throws Exception {
+    PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
+    until("the guest shuts down", buttonPressed::isDone);
+    synchronized (cluster) {
+      cluster.cutPower(1);
+      cluster.cutPower(3);
+    }
+    two.assertItKeepsWaiting(5);
+    guestIsDown.complete(null);
+    two.assertItEnds();
+  }
+
+  @Test
+  void duringAShutdownOfTheClusterAStoppedGuestStaysStopped() throws Exception {
+    ClusterShutdownMark mark =
+        new ClusterShutdownMark(directory.resolve("run/node2"), SystemCalls::bootMs);
+    mark.set();
+    cluster.running.remove(VM);
+    await().during(Duration.ofSeconds(2)).until(cluster.running::isEmpty);
+    mark.clear();
+    until("the guest runs again", () -> cluster.running.containsKey(VM));
+  }
+
+  private static void until(String what, Callable<Boolean> condition) {
+    await(what)
+        .atMost(Duration.ofSeconds(50))
+        .pollInterval(Duration.ofMillis(20))
+        .ignoreExceptions()
+        .until(condition);
+  }
+}

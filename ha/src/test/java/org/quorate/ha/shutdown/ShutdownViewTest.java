@@ -1,0 +1,93 @@
+package org.quorate.ha.shutdown;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.ha.shutdown.Phase.LEAVING;
+import static org.quorate.ha.shutdown.Phase.RUNNING;
+import static org.quorate.ha.shutdown.Phase.STOPPING;
+import static org.quorate.ha.shutdown.Phase.WAITING;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.lrm.Job;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** A node without guests leaves at once, unless the guests of another node need its vote. */
+class ShutdownViewTest {
+  private static final NodeName A = new NodeName("a");
+  private static final NodeName B = new NodeName("b");
+  private static final NodeName C = new NodeName("c");
+  private static final Votes THREE = Votes.oneEach(List.of(A, B, C));
+  private static final Votes TWO_AND_WITNESS = new Votes(Map.of(A, 1, B, 1), 1, 2);
+  private static final long HOURS_MS = 36_000_000;
+
+  private static ShutdownView of(NodeName self, Map<NodeName, Phase> others) {
+    return new ShutdownView(self, THREE, true, others, Set.of(B), false, false);
+  }
+
+  private static ShutdownView besideWitness(Phase other, boolean votes) {
+    return new ShutdownView(A, TWO_AND_WITNESS, true, Map.of(B, other), Set.of(B), votes, false);
+  }
+
+  @Test
+  void theFirstOfThreeLeavesAndTheSecondWaitsWithoutALimit() {
+    assertThat(of(A, Map.of(B, STOPPING, C, WAITING)).waitsFor(0)).isEmpty();
+    assertThat(of(C, Map.of(A, LEAVING, B, STOPPING)).waitsFor(HOURS_MS)).containsExactly(B);
+    assertThat(of(C, Map.of(B, WAITING)).waitsFor(0)).isEmpty();
+  }
+
+  @Test
+  void ofTwoThatAnnounceAtOnceOnlyOneLeaves() {
+    ShutdownView ofA = of(A, Map.of(B, STOPPING, C, LEAVING));
+    assertThat(ofA.waitsFor(0)).containsExactly(B);
+    assertThat(ofA.next(LEAVING, 0)).isEqualTo(LEAVING);
+    assertThat(of(C, Map.of(B, STOPPING, A, LEAVING)).next(LEAVING, 0)).isEqualTo(WAITING);
+  }
+
+  @Test
+  void aNodeWithHaGuestsGetsAMinuteToBeginItsShutdown() {
+    assertThat(of(C, Map.of(B, RUNNING)).waitsFor(0)).containsExactly(B);
+    assertThat(of(C, Map.of(B, RUNNING)).waitsFor(ShutdownView.GRACE_MS)).isEmpty();
+    assertThat(of(C, Map.of(A, RUNNING)).waitsFor(0)).isEmpty();
+  }
+
+  @Test
+  void theWitnessCountsForOneNodesRebootAndNotForAShutdownOfBoth() {
+    assertThat(besideWitness(RUNNING, true).waitsFor(0)).isEmpty();
+    assertThat(besideWitness(RUNNING, true).othersTakeOver()).isTrue();
+    assertThat(besideWitness(RUNNING, false).waitsFor(0)).containsExactly(B);
+    assertThat(besideWitness(RUNNING, false).othersTakeOver()).isFalse();
+    assertThat(besideWitness(STOPPING, true).waitsFor(HOURS_MS)).containsExactly(B);
+  }
+
+  @Test
+  void aCephNodeStaysForEveryGuestThatIsShuttingDown() {
+    Map<NodeName, Phase> others = Map.of(B, STOPPING, C, WAITING);
+    assertThat(new ShutdownView(A, THREE, true, others, Set.of(), false, true).waitsFor(0))
+        .containsExactly(B);
+  }
+
+  @Test
+  void aVoteThatMakesNoQuorumIsNotKept() {
+    Votes five = new Votes(Map.of(A, 1, B, 1, C, 3), 0, 3);
+    assertThat(
+            new ShutdownView(A, five, false, Map.of(B, STOPPING), Set.of(B), false, false)
+                .waitsFor(0))
+        .isEmpty();
+  }
+
+  @Test
+  void aLongMigrationIsProgressAndItsRepetitionIsNot() {
+    ServiceId guest = ServiceId.parse("vm:100");
+    JobProgress progress = new JobProgress(0);
+    List<Job> first = List.of(new Job(guest, "1", ServiceState.MIGRATE, B, null));
+    List<Job> second = List.of(new Job(guest, "2", ServiceState.MIGRATE, B, null));
+    assertThat(progress.stalledMs(first, 1)).isZero();
+    assertThat(progress.stalledMs(first, HOURS_MS)).isZero();
+    assertThat(progress.stalledMs(second, HOURS_MS + 7)).isEqualTo(7);
+  }
+}
