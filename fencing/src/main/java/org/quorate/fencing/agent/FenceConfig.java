@@ -16,6 +16,8 @@ import org.quorate.model.NodeName;
  * device pdu fence_apc ip=10.70.3.9 username=apc password="se cret"
  * connect pdu:2 node=node1 plug=3
  * connect pdu:2 node=node1 plug=4
+ * options delay=auto power-on=1
+ * options node=node1 delay=10
  * </pre>
  *
  * The number after the colon is the priority, 1 if there is none: the smallest is tried first,
@@ -27,8 +29,14 @@ import org.quorate.model.NodeName;
  *
  * @param switches those of each node, without any that a bad line concerns
  * @param problems the bad lines
+ * @param options of nodes without an {@code options} line of their own
+ * @param nodeOptions of the other nodes
  */
-public record FenceConfig(Map<NodeName, List<FenceSwitch>> switches, List<Problem> problems) {
+public record FenceConfig(
+    Map<NodeName, List<FenceSwitch>> switches,
+    List<Problem> problems,
+    FenceOptions options,
+    Map<NodeName, FenceOptions> nodeOptions) {
 
   /** Larger files are refused: hundreds of devices fit. */
   public static final int MAX_CHARS = 512 << 10;
@@ -49,6 +57,17 @@ public record FenceConfig(Map<NodeName, List<FenceSwitch>> switches, List<Proble
   public FenceConfig {
     switches = Map.copyOf(switches);
     problems = List.copyOf(problems);
+    nodeOptions = Map.copyOf(nodeOptions);
+  }
+
+  /** With the default settings. */
+  public FenceConfig(Map<NodeName, List<FenceSwitch>> switches, List<Problem> problems) {
+    this(switches, problems, FenceOptions.DEFAULTS, Map.of());
+  }
+
+  /** The settings that apply to a node. */
+  public FenceOptions optionsOf(NodeName node) {
+    return nodeOptions.getOrDefault(node, options);
   }
 
   /** No device at all. */
@@ -57,9 +76,9 @@ public record FenceConfig(Map<NodeName, List<FenceSwitch>> switches, List<Proble
   }
 
   /**
-   * Reads any text. A bad line disables its device; where that device shares a priority of a node
-   * with others, they are disabled for that node too, since a part of the power supplies proves
-   * nothing.
+   * Reads any text. A bad {@code connect} line disables that connection, any other bad line its
+   * device. The node's other switches of the same priority are disabled too, since a part of the
+   * power supplies proves nothing.
    */
   public static FenceConfig parse(String text) {
     if (text.length() > MAX_CHARS) {
@@ -80,7 +99,7 @@ public record FenceConfig(Map<NodeName, List<FenceSwitch>> switches, List<Proble
     List<FenceSwitch> its = new ArrayList<>(of(node));
     its.add(more);
     all.put(node, List.copyOf(its));
-    return new FenceConfig(all, problems);
+    return new FenceConfig(all, problems, options, nodeOptions);
   }
 
   public List<FenceSwitch> of(NodeName node) {

@@ -1,8 +1,13 @@
 package org.quorate.fencing.agent;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 
 /**
  * The text of fence.cfg while people change it: only the lines of the device that changes are
@@ -12,12 +17,16 @@ public record FenceFile(String text) {
 
   /** What can be read of it, also devices that are not obeyed for a bad line elsewhere. */
   public List<FenceEntry> entries() {
+    return read().entries();
+  }
+
+  private FenceReader read() {
     FenceReader reader = new FenceReader();
     int number = 0;
     for (String line : text.split("\n", -1)) {
       reader.line(++number, line.strip());
     }
-    return reader.entries();
+    return reader;
   }
 
   /**
@@ -34,13 +43,35 @@ public record FenceFile(String text) {
     }
     lines.removeIf(line -> FenceReader.isOf(line, entry.name()));
     lines.addAll(place, entry.lines());
-    FenceConfig.parse(String.join("\n", entry.lines())).problems().stream()
-        .findFirst()
-        .ifPresent(
-            problem -> {
-              throw new InvalidInput(problem.reason());
-            });
-    return new FenceFile(String.join("\n", lines) + "\n");
+    return checked(lines, place, entry.lines().size());
+  }
+
+  /**
+   * With these settings changed in the {@code options} line of a node, or of the cluster.
+   *
+   * @throws InvalidInput when a setting is wrong
+   */
+  public FenceFile withOptions(Optional<NodeName> node, Map<String, String> changes) {
+    var unused = FenceOptions.DEFAULTS.with(changes);
+    Map<String, String> words = new LinkedHashMap<>();
+    node.ifPresent(name -> words.put("node", name.value()));
+    words.putAll(new TreeMap<>(read().settings(node)));
+    words.putAll(changes);
+    List<String> lines = new ArrayList<>(text.lines().toList());
+    lines.removeIf(line -> FenceReader.isOptions(line) && FenceReader.nodeIn(line).equals(node));
+    lines.add(FenceReader.OPTIONS + " " + FenceEntry.words(words));
+    return checked(lines, lines.size() - 1, 1);
+  }
+
+  /** Refuses a problem in the new lines, also one that they have only together with others. */
+  private static FenceFile checked(List<String> lines, int first, int count) {
+    String text = String.join("\n", lines) + "\n";
+    for (FenceConfig.Problem problem : FenceConfig.parse(text).problems()) {
+      if (problem.line() > first && problem.line() <= first + count) {
+        throw new InvalidInput(problem.reason().replaceFirst("; [^;]* disabled$", ""));
+      }
+    }
+    return new FenceFile(text);
   }
 
   public FenceFile without(String device) {

@@ -1,16 +1,19 @@
 package org.quorate.fencing.agent;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -21,6 +24,8 @@ final class FenceReader {
   private static final Pattern NAME =
       Pattern.compile("([A-Za-z0-9][A-Za-z0-9_.-]{0,62})(?::([0-9]{1,4}))?");
   private static final Pattern OPTION = Pattern.compile("([A-Za-z0-9][A-Za-z0-9_-]{0,62})=(.*)");
+  private static final Pattern NODE = Pattern.compile("\\snode=\"?([A-Za-z0-9.-]+)");
+  static final String OPTIONS = "options";
   private static final int PRIORITY_DEFAULT = 1;
 
   private record Device(String agent, Map<String, String> options, OptionalInt priority) {}
@@ -42,28 +47,80 @@ final class FenceReader {
   /** What is wrong with the lines read so far. */
   private final List<FenceConfig.Problem> problems = new ArrayList<>();
 
+  /** The connections that cannot be used, as far as their lines could be read. */
+  private final List<Connection> broken = new ArrayList<>();
+
+  /** The settings of the {@code options} lines read so far; the key is empty for the cluster. */
+  private final Map<Optional<NodeName>, Map<String, String>> settings = new HashMap<>();
+
   void line(int number, String line) {
     if (line.isEmpty() || line.startsWith("#")) {
       return;
     }
-    Name name = null;
+    if (isOptions(line)) {
+      settings(number, line);
+      return;
+    }
+    Name name = nameIn(line);
     try {
-      name = nameIn(line);
       List<String> words = FenceWords.split(line);
       switch (words.getFirst()) {
         case "device" -> device(name, words);
         case "connect" -> connect(number, name, words);
         default ->
             throw new InvalidInput(
-                "'" + Quoted.of(words.getFirst()) + "' is neither 'device' nor 'connect'");
+                "'"
+                    + Quoted.of(words.getFirst())
+                    + "' is neither 'device' nor 'connect' nor 'options'");
       }
     } catch (InvalidInput bad) {
-      String which = name == null ? "" : "; device '" + name.text() + "' is disabled";
-      problems.add(new FenceConfig.Problem(number, bad.getMessage() + which));
-      if (name != null) {
-        disabled.add(name.text());
-      }
+      problems.add(new FenceConfig.Problem(number, bad.getMessage() + disable(number, name, line)));
     }
+  }
+
+  /** Disables what a bad line is about, and says so. */
+  private String disable(int number, @Nullable Name name, String line) {
+    Optional<NodeName> node = line.matches("device\\s.*") ? Optional.empty() : nodeIn(line);
+    if (node.isPresent()) {
+      Name device = name == null ? new Name("", OptionalInt.empty()) : name;
+      broken.add(new Connection(number, device.text(), node.get(), Map.of(), device.priority()));
+      return disabledFor(node.get());
+    }
+    if (name == null) {
+      return "";
+    }
+    disabled.add(name.text());
+    return "; device '" + name.text() + "' is disabled";
+  }
+
+  private static String disabledFor(NodeName node) {
+    return "; the switches of '" + node + "' with this priority are disabled";
+  }
+
+  static boolean isOptions(String line) {
+    return line.strip().matches(OPTIONS + "(\\s.*)?");
+  }
+
+  /** The node that a line names, read even where the rest of it is broken. */
+  static Optional<NodeName> nodeIn(String line) {
+    Matcher node = NODE.matcher(line);
+    return node.find() ? NodeName.of(node.group(1)) : Optional.empty();
+  }
+
+  private void settings(int number, String line) {
+    try {
+      Map<String, String> given = FenceEntry.options(line.substring(OPTIONS.length()));
+      Optional<NodeName> node = Optional.ofNullable(given.remove("node")).map(NodeName::new);
+      var unused = FenceOptions.DEFAULTS.with(given);
+      settings.computeIfAbsent(node, first -> new HashMap<>()).putAll(given);
+    } catch (InvalidInput bad) {
+      problems.add(new FenceConfig.Problem(number, bad.getMessage() + "; the line is ignored"));
+    }
+  }
+
+  /** The settings as they are written for a node, or for the cluster. */
+  Map<String, String> settings(Optional<NodeName> node) {
+    return settings.getOrDefault(node, Map.of());
   }
 
   /** The second word, read even where the rest of the line is broken. */
@@ -124,7 +181,7 @@ final class FenceReader {
   }
 
   private static String switchName(Connection connection) {
-    String plug = connection.options().get("plug");
+    String plug = connection.options().getOrDefault("plug", connection.options().get("port"));
     return plug == null ? connection.device() : connection.device() + "/" + plug;
   }
 
@@ -170,27 +227,63 @@ final class FenceReader {
   }
 
   FenceConfig result() {
+    Map<SwitchTarget, List<Connection>> byTarget = new LinkedHashMap<>();
     for (Connection connection : connections) {
-      if (!devices.containsKey(connection.device()) && disabled.add(connection.device())) {
+      if (devices.containsKey(connection.device())) {
+        FenceSwitch one = join(connection);
+        SwitchTarget.falseOff(one).ifPresent(why -> refuse(connection, why));
+        byTarget.computeIfAbsent(SwitchTarget.of(one), first -> new ArrayList<>()).add(connection);
+      } else if (disabled.add(connection.device())) {
         problems.add(
             new FenceConfig.Problem(
                 connection.line(), "no device '" + connection.device() + "' is defined"));
       }
     }
+    byTarget.values().forEach(this::refuseShared);
     Map<NodeName, List<FenceSwitch>> usable = new TreeMap<>();
     for (Connection connection : connections) {
       if (wholeLevelUsable(connection)) {
         usable.computeIfAbsent(connection.node(), node -> new ArrayList<>()).add(join(connection));
       }
     }
-    return new FenceConfig(usable, problems);
+    FenceOptions cluster = FenceOptions.DEFAULTS.with(settings(Optional.empty()));
+    Map<NodeName, FenceOptions> ofNodes = new TreeMap<>();
+    settings.forEach((node, own) -> node.ifPresent(name -> ofNodes.put(name, cluster.with(own))));
+    return new FenceConfig(usable, problems, cluster, ofNodes);
+  }
+
+  /**
+   * One outlet or BMC may be a node's fallback by another protocol. It cannot power two nodes, or
+   * be both power supplies of one; which of the lines is wrong is unknown.
+   */
+  private void refuseShared(List<Connection> sameTarget) {
+    for (Connection one : sameTarget) {
+      sameTarget.stream()
+          .filter(other -> other.line() != one.line())
+          .filter(other -> !other.node().equals(one.node()) || priority(other) == priority(one))
+          .findFirst()
+          .ifPresent(
+              other ->
+                  refuse(
+                      one,
+                      "'%s' is the same outlet or BMC as '%s' of '%s': correct the address or the plug"
+                          .formatted(
+                              Quoted.of(switchName(one)),
+                              Quoted.of(switchName(other)),
+                              other.node())));
+    }
+  }
+
+  private void refuse(Connection connection, String why) {
+    broken.add(connection);
+    problems.add(new FenceConfig.Problem(connection.line(), why + disabledFor(connection.node())));
   }
 
   private boolean wholeLevelUsable(Connection connection) {
-    return connections.stream()
-        .filter(other -> other.node().equals(connection.node()))
-        .filter(other -> priority(other) == priority(connection))
-        .noneMatch(other -> disabled.contains(other.device()));
+    return Stream.concat(
+            broken.stream(), connections.stream().filter(one -> disabled.contains(one.device())))
+        .filter(bad -> bad.node().equals(connection.node()))
+        .noneMatch(bad -> bad.device().isEmpty() || priority(bad) == priority(connection));
   }
 
   private int priority(Connection connection) {

@@ -1,7 +1,12 @@
 package org.quorate.fencing.agent;
 
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
+import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.fencing.ledger.FenceDevice;
 
 /**
@@ -11,16 +16,82 @@ import org.quorate.fencing.ledger.FenceDevice;
  *     one
  * @param agent program name, {@code fence_ipmilan}; another word for what cuts no power
  * @param options the agent's, device's and connection's together; may hold secrets
- * @param priority the smallest is tried first, equal ones in parallel
+ * @param priority the smallest is tried first, equal ones must all go off
  */
 public record FenceSwitch(String name, String agent, Map<String, String> options, int priority) {
+  /** Short enough for a file's name, long enough never to collide by accident. */
+  private static final int DIGEST_BYTES = 12;
+
   public FenceSwitch {
     options = Map.copyOf(options);
   }
 
-  /** What decisions need of it. */
-  public FenceDevice device() {
-    return new FenceDevice(name, priority, !agent.startsWith("fence_"));
+  /**
+   * What decisions need of it.
+   *
+   * @param verified whether its checks allow it to be used; a storage needs none
+   */
+  public FenceDevice device(boolean verified) {
+    return new FenceDevice(
+        name,
+        priority,
+        isStorage(),
+        verified || isStorage(),
+        isStorage() ? 0 : AgentTimeout.of(this, FenceAction.OFF).toMillis());
+  }
+
+  /** Whether it cuts the node off from a storage instead of its power. */
+  public boolean isStorage() {
+    return !agent.startsWith("fence_");
+  }
+
+  /** Whether its agent speaks IPMI. */
+  public boolean isIpmi() {
+    return HelperPrograms.IPMI.contains(agent);
+  }
+
+  /** The name of its {@code device} line. */
+  public String deviceName() {
+    int slash = name.indexOf('/');
+    return slash < 0 ? name : name.substring(0, slash);
+  }
+
+  /** The same switch with one option set. */
+  public FenceSwitch with(String option, String value) {
+    Map<String, String> changed = new TreeMap<>(options);
+    changed.put(option, value);
+    return new FenceSwitch(name, agent, changed, priority);
+  }
+
+  /** Hexadecimal digits that are equal for all switches of one BMC or PDU. */
+  public String controllerId() {
+    return digest(SwitchTarget.of(this).controller());
+  }
+
+  /**
+   * Hexadecimal digits that change with the name, the agent and every option. The values of secrets
+   * are left out, so that they cannot be guessed from it.
+   */
+  public String fingerprint() {
+    StringBuilder text = new StringBuilder(name + "\n" + agent + "\n");
+    new TreeMap<>(options)
+        .forEach(
+            (key, value) ->
+                text.append(key)
+                    .append('=')
+                    .append(FenceEntry.isSecret(key) ? "" : value)
+                    .append('\n'));
+    return digest(text.toString());
+  }
+
+  private static String digest(String text) {
+    try {
+      byte[] hash =
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(hash, 0, DIGEST_BYTES);
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException("every JDK has SHA-256", impossible);
+    }
   }
 
   /** Without the options: they may hold a password. */

@@ -34,6 +34,14 @@ public record DeviceRun(FenceDevice device, Stage stage, int failures, int offSe
     return new DeviceRun(device, next, failures, offSeen);
   }
 
+  /** The same with another time limit for the run that goes on. */
+  DeviceRun until(long deadlineMs) {
+    return at(
+        stage instanceof Stage.OffRunning
+            ? new Stage.OffRunning(running(), deadlineMs)
+            : new Stage.ReadRunning(running(), deadlineMs));
+  }
+
   /** The run going on, or -1. */
   long running() {
     return switch (stage) {

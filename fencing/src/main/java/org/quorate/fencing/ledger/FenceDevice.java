@@ -1,16 +1,37 @@
 package org.quorate.fencing.ledger;
 
+import java.util.List;
+
 /**
  * One way to keep a node from writing, as far as decisions go.
  *
  * @param name unique among the node's devices
- * @param priority the smallest is tried first; devices of one priority (two power supplies) are
- *     switched in parallel and must all be proven off; larger ones are the fallback
+ * @param priority the smallest is tried first; devices of one priority (two power supplies) must
+ *     all be proven off; larger ones are the fallback
  * @param storage it does not cut the node's power, but the node off from its guests' disks
+ * @param verified see {@link DeviceCheck}; a storage needs no check
+ * @param offTimeoutMs how long "off" may take, where that is longer than the policy allows
  */
-public record FenceDevice(String name, int priority, boolean storage) {
-  /** A switch of the node's power. */
+public record FenceDevice(
+    String name, int priority, boolean storage, boolean verified, long offTimeoutMs) {
+  /** With the time limit of the policy. */
+  public FenceDevice(String name, int priority, boolean storage, boolean verified) {
+    this(name, priority, storage, verified, 0);
+  }
+
+  /** A verified switch of the node's power. */
   public FenceDevice(String name, int priority) {
-    this(name, priority, false);
+    this(name, priority, false, true);
+  }
+
+  /**
+   * The devices that may be switched off. An unverified one may belong to another machine, and its
+   * "off" proves nothing; neither does that of the other power supplies of its priority.
+   */
+  public static List<FenceDevice> usable(List<FenceDevice> all) {
+    return all.stream()
+        .filter(
+            one -> all.stream().allMatch(peer -> peer.priority != one.priority || peer.verified))
+        .toList();
   }
 }

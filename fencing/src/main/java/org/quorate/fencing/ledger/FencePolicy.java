@@ -47,12 +47,29 @@ public record FencePolicy(
   }
 
   /** How long a node must be missing before it is shot. */
-  long settleMs(Reach reach) {
+  long settleMs(LedgerInput.View view) {
+    return Math.max(view.delayMs(), settleMs(view.reach()));
+  }
+
+  private long settleMs(Reach reach) {
     return switch (reach) {
       case NONE -> 0;
       case SOME -> returnMs;
       case UNKNOWN -> settleMs;
     };
+  }
+
+  /**
+   * How long devices may be silent before this fallback starts beside them. A storage waits twice
+   * as long: its proof leaves the node running, so a slow power switch is worth waiting for.
+   */
+  long fallbackMs(FenceDevice fallback) {
+    return fallback.storage() ? 2 * patienceMs : patienceMs;
+  }
+
+  /** How long one run of an agent may take. */
+  long timeoutMs(FenceDevice device, FenceAction action) {
+    return Math.max(agentTimeoutMs, action == FenceAction.OFF ? device.offTimeoutMs() : 0);
   }
 
   /** The pause after the given number of failures in a row (1 or more). */

@@ -66,9 +66,11 @@ public record Ledger(
   public long wakeAtMs(FencePolicy policy) {
     long leaseMs = absence == null || !view.needed() ? Long.MAX_VALUE : absence.leaseEndsAtMs();
     return switch (phase) {
-      case Phase.Settling(long since) -> Math.min(leaseMs, since + policy.settleMs(view.reach()));
+      case Phase.Settling(long since) -> Math.min(leaseMs, since + policy.settleMs(view));
       case Phase.Fencing fencing ->
-          fencing.runs().stream().mapToLong(DeviceRun::wakeAtMs).reduce(leaseMs, Math::min);
+          fencing.runs().stream()
+              .mapToLong(DeviceRun::wakeAtMs)
+              .reduce(Math.min(leaseMs, fencing.fallbackAtMs(devices, policy)), Math::min);
       case Phase.Waiting ignored -> leaseMs;
       case Phase.Present ignored -> Long.MAX_VALUE;
       case Phase.Suspended ignored -> Long.MAX_VALUE;

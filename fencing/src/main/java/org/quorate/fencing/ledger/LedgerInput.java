@@ -17,9 +17,16 @@ public sealed interface LedgerInput {
    *     orderly has released both and must not be shot while it reboots.
    * @param reach whether links reached the node when it was missed; means nothing while it is a
    *     member
+   * @param delayMs how long the node must be missing at least before it is fenced
    */
-  record View(boolean quorate, boolean member, boolean onDuty, boolean needed, Reach reach)
+  record View(
+      boolean quorate, boolean member, boolean onDuty, boolean needed, Reach reach, long delayMs)
       implements LedgerInput {
+    /** Of a node without a delay. */
+    public View(boolean quorate, boolean member, boolean onDuty, boolean needed, Reach reach) {
+      this(quorate, member, onDuty, needed, reach, 0);
+    }
+
     /** Of a node whose links nobody looked at. */
     public View(boolean quorate, boolean member, boolean onDuty, boolean needed) {
       this(quorate, member, onDuty, needed, Reach.UNKNOWN);
@@ -32,6 +39,12 @@ public sealed interface LedgerInput {
       devices = List.copyOf(devices);
     }
   }
+
+  /** A run waits until its device is free. That is no attempt, and its time limit does not run. */
+  record AgentQueued(long run) implements LedgerInput {}
+
+  /** A queued run has begun: its time limit counts from now. */
+  record AgentStarted(long run) implements LedgerInput {}
 
   /**
    * An agent ended. Answers of runs that were cancelled or given up are ignored.

@@ -17,22 +17,27 @@ import org.quorate.model.NodeName;
  * | Suspended | Settling  | quorate again, and the node is no member                                 |
  * | Settling  | Present   | member again                                                             |
  * | Settling  | Suspended | this node lost quorum                                                    |
- * | Settling  | Waiting   | settled; not on duty, not needed, or no device                           |
- * | Settling  | Fencing   | settled; on duty, needed, a device known                                 |
+ * | Settling  | Waiting   | settled; not on duty, not needed, or no usable device                    |
+ * | Settling  | Fencing   | settled; on duty, needed, a usable device                                |
  * | Settling  | ProvenOff | lease expired, or operator confirmed                                     |
  * | Waiting   | Present   | member again                                                             |
  * | Waiting   | Suspended | this node lost quorum                                                    |
- * | Waiting   | Fencing   | on duty, needed, a device known                                          |
+ * | Waiting   | Fencing   | on duty, needed, a usable device                                         |
  * | Waiting   | ProvenOff | lease expired, or operator confirmed                                     |
  * | Fencing   | Present   | member again                                                             |
  * | Fencing   | Suspended | this node lost quorum                                                    |
- * | Fencing   | Waiting   | off duty, not needed any more, or no device left                         |
+ * | Fencing   | Waiting   | off duty, not needed any more, or no usable device left                  |
  * | Fencing   | ProvenOff | all devices of one priority proven; lease expired; or operator confirmed |
  * | ProvenOff | Present   | member again: the proof is void                                          |
  * | ProvenOff | Suspended | this node lost quorum: the node may return unseen                        |
  * </pre>
  *
- * A node is settled when the settle time is over, which depends on its {@link Reach}.
+ * A node is settled when the settle time is over, which depends on its {@link Reach}, and so is its
+ * configured delay.
+ *
+ * <p>A device is usable when it and all others of its priority are verified ({@link DeviceCheck}).
+ * No other device is switched or counts as proof. Time that a run spends waiting for its device is
+ * not counted against it.
  *
  * <p>The lease expires when this node's survivor took its lock of 120 s, or, sooner, when the node
  * has been missing for longer than its own promise and the arithmetic of {@link
@@ -41,7 +46,9 @@ import org.quorate.model.NodeName;
  * <p>A device is proven when its agent reported success for "off" <em>and then</em> as many
  * read-backs in a row as the policy asks said "off". Any other answer, silence included, sets the
  * device back to "off" after a pause; after the policy's attempts, or one that failed slowly, the
- * next priority's devices have their turn, after the last priority the first again, without end.
+ * next priority's devices have their turn, after the last priority the first again, without end. A
+ * silent device is not waited for that long: when none has said "off" for the policy's patience,
+ * the next priority starts beside it, and the first complete priority is the proof.
  *
  * <p>Holds no state of its own: one instance serves all ledgers of a daemon.
  */
@@ -73,6 +80,8 @@ public final class LedgerMachine {
         turn.devices(devices.devices());
         decides = false; // by a view that may be older: the next one follows at once
       }
+      case LedgerInput.AgentQueued(long run) -> turn.queued(run);
+      case LedgerInput.AgentStarted(long run) -> turn.started(run);
       case LedgerInput.AgentAnswered answer -> turn.answered(answer);
       case LedgerInput.LeaseExpired lease ->
           turn.vouched(Evidence.Kind.LEASE_EXPIRED, Proof.LEASE, lease.detail());

@@ -1,5 +1,6 @@
 package org.quorate.fencing.ledger;
 
+import java.util.Comparator;
 import java.util.List;
 
 /** Where a ledger stands; {@link LedgerMachine} has the transitions. */
@@ -18,15 +19,33 @@ public sealed interface Phase {
   record Waiting() implements Phase {}
 
   /**
-   * Lost; the devices of one priority are being switched off and read back.
+   * Lost; devices are being switched off and read back.
    *
-   * @param level index among the distinct priorities, ascending
+   * @param level the last priority that was started, as an index among the distinct ones
    * @param cycles how often all priorities have failed
-   * @param runs one per device of this level
+   * @param runs one per device of this level and of the earlier ones
+   * @param progressMs when this level was started, or a device last said "off"
    */
-  record Fencing(int level, int cycles, List<DeviceRun> runs) implements Phase {
+  record Fencing(int level, int cycles, List<DeviceRun> runs, long progressMs) implements Phase {
     public Fencing {
       runs = List.copyOf(runs);
+    }
+
+    Fencing with(List<DeviceRun> changed) {
+      return changed.equals(runs) ? this : new Fencing(level, cycles, changed, progressMs);
+    }
+
+    int priority() {
+      return runs.getLast().device().priority();
+    }
+
+    /** When the next priority starts beside the present ones, or {@link Long#MAX_VALUE}. */
+    long fallbackAtMs(List<FenceDevice> devices, FencePolicy policy) {
+      return FenceDevice.usable(devices).stream()
+          .filter(device -> device.priority() > priority())
+          .min(Comparator.comparingInt(FenceDevice::priority))
+          .map(next -> progressMs + policy.fallbackMs(next))
+          .orElse(Long.MAX_VALUE);
     }
   }
 

@@ -3,6 +3,7 @@ package org.quorate.fencing.ledger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.ledger.DeviceRun.Stage;
 import org.quorate.model.NodeName;
@@ -73,11 +74,39 @@ final class Turn {
 
   /** A fallback that comes or goes does not disturb what is under way. */
   private boolean sameSoFar(Phase.Fencing fencing, List<FenceDevice> known) {
-    int priority = fencing.runs().getFirst().device().priority();
-    return known.stream()
+    int priority = fencing.priority();
+    return FenceDevice.usable(known).stream()
         .filter(device -> device.priority() <= priority)
         .toList()
-        .equals(devices.stream().filter(device -> device.priority() <= priority).toList());
+        .equals(usable().stream().filter(device -> device.priority() <= priority).toList());
+  }
+
+  private List<FenceDevice> usable() {
+    return FenceDevice.usable(devices);
+  }
+
+  void queued(long id) {
+    change(id, run -> run.until(Long.MAX_VALUE));
+  }
+
+  void started(long id) {
+    change(id, run -> run.until(now.monotonicMs() + timeoutMs(run)));
+  }
+
+  /** Applies to the device whose agent has that number, if it still runs. */
+  private void change(long id, UnaryOperator<DeviceRun> change) {
+    if (phase instanceof Phase.Fencing fencing) {
+      phase =
+          fencing.with(
+              fencing.runs().stream()
+                  .map(run -> run.running() == id ? change.apply(run) : run)
+                  .toList());
+    }
+  }
+
+  private long timeoutMs(DeviceRun run) {
+    boolean off = run.stage() instanceof Stage.OffDue || run.stage() instanceof Stage.OffRunning;
+    return policy.timeoutMs(run.device(), off ? FenceAction.OFF : FenceAction.STATUS);
   }
 
   void promised(OptionalLong victimEndMs) {
@@ -107,14 +136,13 @@ final class Turn {
   }
 
   void answered(LedgerInput.AgentAnswered answer) {
-    if (!(phase instanceof Phase.Fencing fencing)) {
-      return;
+    if (answer.said() == AgentSaid.OFF
+        && phase instanceof Phase.Fencing fencing
+        && fencing.runs().stream().anyMatch(run -> run.running() == answer.run())) {
+      phase =
+          new Phase.Fencing(fencing.level(), fencing.cycles(), fencing.runs(), now.monotonicMs());
     }
-    List<DeviceRun> runs = new ArrayList<>();
-    for (DeviceRun run : fencing.runs()) {
-      runs.add(run.running() == answer.run() ? after(run, answer) : run);
-    }
-    phase = new Phase.Fencing(fencing.level(), fencing.cycles(), runs);
+    change(answer.run(), run -> after(run, answer));
   }
 
   private DeviceRun after(DeviceRun run, LedgerInput.AgentAnswered answer) {
@@ -144,16 +172,13 @@ final class Turn {
     };
   }
 
+  /** When a run that goes on began; now for one that is still queued. */
   private long askedAtMs(DeviceRun run) {
-    return switch (run.stage()) {
-      case Stage.OffRunning(long ignored, long deadline) -> deadline - policy.agentTimeoutMs();
-      case Stage.ReadRunning(long ignored, long deadline) -> deadline - policy.agentTimeoutMs();
-      default -> now.monotonicMs();
-    };
+    return Math.min(now.monotonicMs(), run.wakeAtMs() - timeoutMs(run));
   }
 
   private boolean hasFallback(FenceDevice device) {
-    return devices.stream().anyMatch(other -> other.priority() > device.priority());
+    return usable().stream().anyMatch(other -> other.priority() > device.priority());
   }
 
   private DeviceRun failed(DeviceRun run, String why) {
@@ -196,10 +221,10 @@ final class Turn {
       case Phase.Present ignored -> lost();
       case Phase.Suspended ignored -> lost();
       case Phase.Settling(long since) ->
-          lostNow || now.monotonicMs() - since < policy.settleMs(view.reach())
+          lostNow || now.monotonicMs() - since < policy.settleMs(view)
               ? phase
-              : mayFence() ? startFencing() : new Phase.Waiting();
-      case Phase.Waiting ignored -> mayFence() ? startFencing() : phase;
+              : fenceOr(new Phase.Waiting());
+      case Phase.Waiting ignored -> fenceOr(phase);
       case Phase.Fencing fencing -> {
         if (mayFence()) {
           yield drive(fencing);
@@ -212,7 +237,7 @@ final class Turn {
   }
 
   private boolean mayFence() {
-    return view.onDuty() && view.needed() && !devices.isEmpty();
+    return view.onDuty() && view.needed() && !usable().isEmpty();
   }
 
   private String leaseStory(Absence over) {
@@ -251,41 +276,83 @@ final class Turn {
     return longer.subList(Math.max(0, longer.size() - Ledger.HISTORY_MAX), longer.size());
   }
 
-  private Phase startFencing() {
-    return level(0, 0, now.monotonicMs());
+  private Phase fenceOr(Phase waiting) {
+    if (view.onDuty() && view.needed()) {
+      recordUnverified();
+    }
+    return mayFence() ? level(0, 0, now.monotonicMs(), List.of()) : waiting;
   }
 
-  private Phase.Fencing level(int level, int cycles, long atMs) {
-    List<DeviceRun> runs =
-        devices.stream()
-            .filter(device -> device.priority() == priorities().get(level))
-            .map(device -> DeviceRun.start(device, atMs))
-            .toList();
-    return new Phase.Fencing(level, cycles, runs);
+  /** Tells the administrator once why configured devices are not used. */
+  private void recordUnverified() {
+    List<String> names =
+        devices.stream().filter(device -> !device.verified()).map(FenceDevice::name).toList();
+    String detail = String.join(", ", names) + ": not verified, so not used";
+    if (!names.isEmpty() && evidence.stream().noneMatch(entry -> entry.detail().equals(detail))) {
+      record(Evidence.Kind.FENCE_FAILED, detail);
+    }
+  }
+
+  private Phase.Fencing level(int level, int cycles, long atMs, List<DeviceRun> earlier) {
+    List<DeviceRun> runs = new ArrayList<>(earlier);
+    usable().stream()
+        .filter(device -> device.priority() == priorities().get(level))
+        .forEach(device -> runs.add(DeviceRun.start(device, atMs)));
+    return new Phase.Fencing(level, cycles, runs, atMs);
   }
 
   private List<Integer> priorities() {
-    return devices.stream().map(FenceDevice::priority).distinct().sorted().toList();
+    return usable().stream().map(FenceDevice::priority).distinct().sorted().toList();
   }
 
-  /** Starts what is due, gives up what is overdue, and sees whether the level is decided. */
+  /** Starts what is due, gives up what is overdue, and sees whether a priority is decided. */
   private Phase drive(Phase.Fencing fencing) {
-    List<DeviceRun> runs = fencing.runs().stream().map(this::drive).toList();
-    Phase.Fencing driven =
-        runs.equals(fencing.runs())
-            ? fencing
-            : new Phase.Fencing(fencing.level(), fencing.cycles(), runs);
-    if (runs.stream().allMatch(run -> run.stage() instanceof Stage.Proven)) {
-      boolean storage = runs.stream().allMatch(run -> run.device().storage());
-      return new Phase.ProvenOff(storage ? Proof.STORAGE : Proof.FENCE_AGENT, now);
+    for (DeviceRun run : fencing.runs()) {
+      List<DeviceRun> peers = peers(fencing.runs(), run);
+      if (peers.stream().allMatch(peer -> peer.stage() instanceof Stage.Proven)) {
+        stop(fencing);
+        boolean storage = peers.stream().allMatch(peer -> peer.device().storage());
+        return new Phase.ProvenOff(storage ? Proof.STORAGE : Proof.FENCE_AGENT, now);
+      }
     }
-    if (runs.stream().anyMatch(run -> run.stage() instanceof Stage.GivenUp)) {
-      stop(driven);
-      return fencing.level() + 1 < priorities().size()
-          ? level(fencing.level() + 1, fencing.cycles(), now.monotonicMs())
-          : level(0, fencing.cycles() + 1, now.monotonicMs() + pauseAfterCycle(fencing.cycles()));
+    List<DeviceRun> runs =
+        fencing.runs().stream()
+            .map(
+                run ->
+                    peers(fencing.runs(), run).stream().anyMatch(Turn::givenUp)
+                        ? giveUp(run)
+                        : drive(run))
+            .toList();
+    long at = now.monotonicMs();
+    if (!runs.equals(fencing.runs())) {
+      return fencing.with(runs);
     }
-    return driven;
+    if (fencing.level() + 1 < priorities().size()) {
+      return givenUp(runs.getLast()) || fencing.fallbackAtMs(devices, policy) <= at
+          ? level(fencing.level() + 1, fencing.cycles(), at, runs)
+          : fencing;
+    }
+    return runs.stream().allMatch(Turn::givenUp)
+        ? level(0, fencing.cycles() + 1, at + pauseAfterCycle(fencing.cycles()), List.of())
+        : fencing;
+  }
+
+  /** The runs of the same priority, this one included. */
+  private static List<DeviceRun> peers(List<DeviceRun> runs, DeviceRun run) {
+    return runs.stream()
+        .filter(peer -> peer.device().priority() == run.device().priority())
+        .toList();
+  }
+
+  private static boolean givenUp(DeviceRun run) {
+    return run.stage() instanceof Stage.GivenUp;
+  }
+
+  private DeviceRun giveUp(DeviceRun run) {
+    if (run.running() >= 0) {
+      commands.add(new LedgerCommand.CancelAgent(run.running()));
+    }
+    return run.at(new Stage.GivenUp());
   }
 
   private long pauseAfterCycle(int cycles) {
@@ -296,10 +363,9 @@ final class Turn {
     long at = now.monotonicMs();
     return switch (run.stage()) {
       case Stage.OffDue(long due) when due <= at ->
-          run.at(new Stage.OffRunning(launch(run, FenceAction.OFF), at + policy.agentTimeoutMs()));
+          run.at(new Stage.OffRunning(launch(run, FenceAction.OFF), at + timeoutMs(run)));
       case Stage.ReadDue(long due) when due <= at ->
-          run.at(
-              new Stage.ReadRunning(launch(run, FenceAction.STATUS), at + policy.agentTimeoutMs()));
+          run.at(new Stage.ReadRunning(launch(run, FenceAction.STATUS), at + timeoutMs(run)));
       case Stage.OffRunning(long id, long deadline) when deadline <= at -> silent(run, id);
       case Stage.ReadRunning(long id, long deadline) when deadline <= at -> silent(run, id);
       case Stage.OffDue ignored -> run;
@@ -316,14 +382,13 @@ final class Turn {
     if (run.device().storage() && action == FenceAction.OFF) {
       record(Evidence.Kind.STORAGE_FENCE, run.device().name());
     }
-    commands.add(
-        new LedgerCommand.RunAgent(id, run.device().name(), action, policy.agentTimeoutMs()));
+    commands.add(new LedgerCommand.RunAgent(id, run.device().name(), action, timeoutMs(run)));
     return id;
   }
 
   private DeviceRun silent(DeviceRun run, long id) {
     commands.add(new LedgerCommand.CancelAgent(id));
-    return failed(run, "no answer within " + policy.agentTimeoutMs() + " ms");
+    return failed(run, "no answer within " + timeoutMs(run) + " ms");
   }
 
   private void stop(Phase.Fencing fencing) {

@@ -51,6 +51,83 @@ class LedgerMachineTest {
   }
 
   @Test
+  void aNodeThatIsBackWithinItsDelayKeepsItsPower() {
+    LedgerInput.View lost = new LedgerInput.View(true, false, true, true, Reach.NONE, 4_000);
+    World world = new World().devices(BMC).member().give(lost).after(3_999);
+    assertThat(world.ledger.wakeAtMs(World.POLICY)).isEqualTo(world.nowMs + 1);
+    assertThat(world.member().give(lost).after(3_999).ran()).isEmpty();
+    assertThat(world.after(1).ran()).isEqualTo("bmc:OFF");
+  }
+
+  @Test
+  void anUnverifiedDeviceIsNotSwitchedAndTheLedgerSaysSoOnce() {
+    World world = new World().devices(new FenceDevice("bmc", 1, false, false)).lost();
+    assertThat(world.after(300).after(60_000).ran()).isEmpty();
+    assertThat(world.phase()).isEqualTo("Waiting");
+    assertThat(world.kinds()).containsExactly(MEMBERSHIP_LOST, FENCE_FAILED);
+    assertThat(world.ledger.evidence().getLast().detail()).startsWith("bmc: not verified");
+  }
+
+  @Test
+  void oneUnverifiedPowerSupplyLeavesTheFallback() {
+    FenceDevice unverified = new FenceDevice("b", 1, false, false);
+    World world = new World().devices(new FenceDevice("a", 1), unverified, new FenceDevice("c", 2));
+    assertThat(world.lost().after(300).ran()).isEqualTo("c:OFF");
+  }
+
+  @Test
+  void aDeviceThatLosesItsVerificationProvesNothingWithItsLastAnswer() {
+    World world = new World().devices(BMC).lost().after(300);
+    world.answer("bmc", OFF).answer("bmc", OFF).after(100);
+    world.devices(new FenceDevice("bmc", 1, false, false)).answer("bmc", OFF);
+    assertThat(world.ledger.provenOff()).isEmpty();
+  }
+
+  @Test
+  void waitingForABusyDeviceIsNoAttempt() {
+    World world = new World().devices(BMC).lost().after(300);
+    long run = world.runs().getFirst().run();
+    world.give(new LedgerInput.AgentQueued(run)).after(2 * World.POLICY.agentTimeoutMs());
+    assertThat(world.kinds()).containsExactly(MEMBERSHIP_LOST);
+    world.give(new LedgerInput.AgentStarted(run));
+    assertThat(world.ledger.wakeAtMs(World.POLICY))
+        .isEqualTo(world.nowMs + World.POLICY.agentTimeoutMs());
+    world.after(100).answer("bmc", UNKNOWN).after(500);
+    assertThat(world.ran()).isEqualTo("bmc:OFF bmc:OFF");
+  }
+
+  @Test
+  void theFallbackStartsBesideASilentBmcAndEitherMayProve() {
+    for (String answering : new String[] {"bmc", "pdu"}) {
+      World world = new World().devices(BMC, new FenceDevice("pdu", 2)).lost().after(300);
+      assertThat(world.ledger.wakeAtMs(World.POLICY)).isEqualTo(world.nowMs + 5_000);
+      assertThat(world.after(4_999).ran()).isEqualTo("bmc:OFF");
+      assertThat(world.after(1).ran()).isEqualTo("bmc:OFF pdu:OFF");
+      world.answer(answering, OFF).answer(answering, OFF).after(100).answer(answering, OFF);
+      assertThat(world.ledger.provenOff()).isPresent();
+      assertThat(world.cancelled()).hasSize(1);
+    }
+  }
+
+  @Test
+  void aSlowBmcThatAnswersNeedsNoFallback() {
+    World world = new World().devices(BMC, new FenceDevice("pdu", 2)).lost().after(300);
+    for (int i = 0; i < 3; i++) {
+      world.after(4_000).answer("bmc", OFF);
+    }
+    assertThat(world.ledger.provenOff()).isPresent();
+    assertThat(world.ran()).doesNotContain("pdu");
+  }
+
+  @Test
+  void aDeviceMayTakeAsLongForOffAsItsOptionsAsk() {
+    World world = new World().devices(new FenceDevice("bmc", 1, false, true, 90_000)).lost();
+    assertThat(world.after(300).after(89_999).cancelled()).isEmpty();
+    assertThat(world.runs().getFirst().timeoutMs()).isEqualTo(90_000);
+    assertThat(world.after(1).cancelled()).hasSize(1);
+  }
+
+  @Test
   void aDeviceThatSaysOnStartsAgain() {
     World world = new World().devices(BMC).lost().after(300);
     world.answer("bmc", OFF).answer("bmc", OFF).after(100).answer("bmc", ON);

@@ -65,15 +65,16 @@ class LedgerTransitionsTest {
               random.nextInt(3) == 0,
               random.nextInt(4) > 0,
               random.nextInt(5) > 0,
-              Reach.values()[random.nextInt(3)]);
+              Reach.values()[random.nextInt(3)],
+              4_000L * random.nextInt(2));
       case 2 ->
           new LedgerInput.Devices(
               random.nextInt(4) == 0
                   ? List.of()
                   : List.of(
                       new FenceDevice("a", 1),
-                      new FenceDevice("b", 1 + random.nextInt(2)),
-                      new FenceDevice("c", 2)));
+                      new FenceDevice("b", 1 + random.nextInt(2), false, random.nextInt(3) > 0),
+                      new FenceDevice("c", 2, false, random.nextInt(3) > 0)));
       case 3 -> random.nextInt(4) == 0 ? new LedgerInput.LeaseExpired("") : new LedgerInput.Tick();
       case 4 ->
           random.nextInt(4) == 0 ? new LedgerInput.OperatorConfirmed("") : new LedgerInput.Tick();
@@ -82,7 +83,13 @@ class LedgerTransitionsTest {
               random.nextBoolean()
                   ? OptionalLong.of(random.nextInt(60_000))
                   : OptionalLong.empty());
-      case 6, 7, 8, 9 -> new LedgerInput.Tick();
+      case 6 -> {
+        long latest = world.ledger.nextRun() - 1;
+        yield random.nextBoolean()
+            ? new LedgerInput.AgentQueued(latest)
+            : new LedgerInput.AgentStarted(latest);
+      }
+      case 7, 8, 9 -> new LedgerInput.Tick();
       default -> {
         List<LedgerCommand.RunAgent> runs = world.runs();
         if (runs.isEmpty()) {
@@ -119,6 +126,10 @@ class LedgerTransitionsTest {
           case LedgerCommand.RunAgent run -> {
             LedgerInput.View view = world.ledger.view();
             assertThat(view.quorate() && !view.member() && view.onDuty() && view.needed()).isTrue();
+            assertThat(world.ledger.devices())
+                .filteredOn(device -> device.name().equals(run.device()))
+                .singleElement()
+                .matches(FenceDevice::verified);
             open.put(run.run(), run);
             if (run.action() == FenceAction.OFF) {
               steps.put(run.device(), 0);
@@ -152,7 +163,10 @@ class LedgerTransitionsTest {
                               priority ->
                                   ledger.devices().stream()
                                       .filter(device -> device.priority() == priority)
-                                      .allMatch(d -> steps.getOrDefault(d.name(), 0) >= 3));
+                                      .allMatch(
+                                          d ->
+                                              d.verified()
+                                                  && steps.getOrDefault(d.name(), 0) >= 3));
                   assertThat(oneLevelProven).isTrue();
                 }
               });

@@ -329,7 +329,7 @@ public final class Fencer implements AutoCloseable {
   }
 
   private static LedgerInput devices(NodeName node, FenceConfig devices) {
-    return new LedgerInput.Devices(devices.of(node).stream().map(FenceSwitch::device).toList());
+    return new LedgerInput.Devices(devices.of(node).stream().map(one -> one.device(true)).toList());
   }
 
   private void step(NodeName node, LedgerInput input, Moment now) {

@@ -147,7 +147,7 @@ final class FencingLoop {
                 locks(node.name).keySet(),
                 guest -> world.brokenRules.isInStorage(world.around.inStorage().contains(guest)));
     if (storage) {
-      devices.add(new FenceDevice(STORAGE, 2, true));
+      devices.add(new FenceDevice(STORAGE, 2, true, true));
     }
     return devices;
   }

@@ -1,0 +1,80 @@
+package org.quorate.fencing.agent;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.quorate.model.config.Flag;
+
+/**
+ * What a switch acts on, whatever agent, login and time-outs it uses: equal targets are the same
+ * outlet or the same server.
+ *
+ * @param controller the address of the BMC or PDU; the device's name if it has none
+ * @param selectors the options that may select an outlet or a system there
+ */
+record SwitchTarget(String controller, Map<String, String> selectors) {
+  private static final String PLUG = "plug";
+
+  /** The deprecated names that the agents still accept. */
+  private static final Map<String, String> ALIASES =
+      Map.of("ipaddr", "ip", "port", PLUG, "udpport", "ipport", "login", "username");
+
+  /** SSH, Telnet, HTTP, SNMP, HTTPS and IPMI: the same controller with or without them. */
+  private static final Set<String> STANDARD_PORTS = Set.of("22", "23", "80", "161", "443", "623");
+
+  /** Options that only say how to talk to the controller. Any other may select something. */
+  private static final Pattern CONNECTION_OPTIONS =
+      Pattern.compile(
+          "username|lanplus|cipher|auth|privlvl|method|delay|quiet|verbose.*|retry_on|secure"
+              + "|(ssl|ssh|snmp|inet|tls|notls).*|.*_(timeout|wait|path|prompt)|redfish_uri");
+
+  static SwitchTarget of(FenceSwitch one) {
+    Map<String, String> options = canonical(one.options());
+    String address = options.remove("ip");
+    String port = options.remove("ipport");
+    options
+        .keySet()
+        .removeIf(key -> FenceEntry.isSecret(key) || CONNECTION_OPTIONS.matcher(key).matches());
+    options.computeIfPresent(PLUG, (key, plug) -> plug.replaceFirst("^0+(?=[0-9]+$)", ""));
+    options.computeIfPresent("systems_uri", (key, uri) -> uri.replaceFirst("/$", ""));
+    if (address == null) {
+      return new SwitchTarget("device " + one.deviceName(), options);
+    }
+    String suffix = port == null || STANDARD_PORTS.contains(port) ? "" : ":" + port;
+    return new SwitchTarget(address.toLowerCase(Locale.ROOT) + suffix, options);
+  }
+
+  /** Why these options make an agent report "off" while the node has power. */
+  static Optional<String> falseOff(FenceSwitch one) {
+    Map<String, String> options = canonical(one.options());
+    String plug = options.get(PLUG);
+    String separator = options.getOrDefault("plug_separator", "");
+    if (plug != null
+        && (plug.contains(",") || (!separator.isEmpty() && plug.contains(separator)))) {
+      return Optional.of(
+          "'plug' lists several outlets, of which an agent may switch only the first: write one"
+              + " 'connect' line for each outlet");
+    }
+    if (plug != null && plug.isBlank()) {
+      return Optional.of("'plug' is empty: give the outlet's number or name");
+    }
+    if (Flag.parse(options.getOrDefault("missing_as_off", "0")).orElse(true)) {
+      return Optional.of("'missing_as_off' reports a wrong outlet as switched off: remove it");
+    }
+    return Optional.empty();
+  }
+
+  private static Map<String, String> canonical(Map<String, String> written) {
+    Map<String, String> options = new TreeMap<>();
+    new TreeMap<>(written)
+        .forEach(
+            (key, value) -> {
+              String name = key.replace('-', '_');
+              options.put(ALIASES.getOrDefault(name, name), value);
+            });
+    return options;
+  }
+}
