@@ -33,6 +33,11 @@ suite_ha() {
   tagged ha
 }
 
+suite_fence_devices() {
+  prepare fence-devices
+  tagged fence-devices
+}
+
 suite_access() {
   prepare lab
   tagged access

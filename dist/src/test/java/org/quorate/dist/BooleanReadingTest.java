@@ -43,7 +43,7 @@ class BooleanReadingTest {
           Map.entry("api/access/users/EntryReader.java", ""), // more spellings would grant more
           Map.entry("guest/network/Switch.java", "filtering"), // sysfs
           Map.entry("fencing/watchdog/DriverClass.java", "\"Y\""), // sysfs
-          Map.entry("fencing/agent/IpmiSession.java", "options.get"), // else the agent reads them
+          Map.entry("fencing/agent/IpmiSession.java", "power_wait"), // a number
           Map.entry("api/host/network/NetworkInterfaces.java", "\"yes\"")); // interfaces(5)
 
   @Test

@@ -17,6 +17,9 @@ public final class Suite {
   /** Failover, fencing and shutdown policies in a lab. */
   public static final String HA = "ha";
 
+  /** The real fence agents against simulated BMCs and PDUs on loopback. */
+  public static final String FENCE_DEVICES = "fence-devices";
+
   /** What limited accounts can read, change and do over REST in a lab. */
   public static final String ACCESS = "access";
 

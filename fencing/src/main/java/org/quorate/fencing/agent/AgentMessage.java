@@ -39,12 +39,13 @@ final class AgentMessage {
           new Remedy(
               "CERTIFICATE_VERIFY_FAILED",
               "add the BMC's CA with update-ca-certificates, or set ssl_insecure=1"),
+          new Remedy("HTTP 401 ", "check the user and password"),
           new Remedy(
-              "Unable to get PowerState|KeyError: '(Members|Actions)'",
-              "check the user, password and systems_uri"),
+              "HTTP 40[03] for POST", "check that the user has the privilege to reset the system"),
+          new Remedy("HTTP 404 for GET", "check systems_uri"),
           new Remedy("No Such (Instance|Object)|noSuchName", "check the outlet in plug="),
           new Remedy(
-              "Timeout: No Response|snmp\\w+: Timeout",
+              "Timeout: No Response|snmp\\w+: (Timeout|Authentication failure|Decryption error)",
               "check the address, snmp_version, and the community or passphrases"));
 
   private AgentMessage() {}

@@ -53,6 +53,9 @@ public final class AgentRunner {
 
   private static final Duration METADATA_LIMIT = Duration.ofSeconds(20);
 
+  /** A killed process ends at once, unless it waits for a disk. */
+  private static final Duration KILL_LIMIT = Duration.ofSeconds(2);
+
   private static final byte[] PYTHON = "#!/usr/bin/python3".getBytes(StandardCharsets.US_ASCII);
 
   private final Path agents;
@@ -206,6 +209,7 @@ public final class AgentRunner {
       detail = "cancelled";
     } finally {
       kill(process.get());
+      awaitEnd(process.get());
     }
     return new AgentResult(said, detail, Duration.ofNanos(System.nanoTime() - began));
   }
@@ -282,7 +286,10 @@ public final class AgentRunner {
   }
 
   private Process launch(String agent, Map<String, String> given) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(List.of(program(agent).toString()));
+    Path program = program(agent);
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            agents.equals(PROGRAMS) ? helpers.command(program) : List.of(program.toString()));
     Map<String, String> environment = builder.environment();
     environment.clear();
     environment.putAll(given);
@@ -311,6 +318,15 @@ public final class AgentRunner {
   private static String timedOut(FenceSwitch device, FenceAction action, Duration timeout) {
     return "%s did not complete '%s' within %d ms: check that the device is reachable"
         .formatted(device.agent(), action.name().toLowerCase(Locale.ROOT), timeout.toMillis());
+  }
+
+  /** The next run may need the device's only login. */
+  private static void awaitEnd(@Nullable Process process) {
+    try {
+      var unused = process != null && process.waitFor(KILL_LIMIT);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private static void kill(@Nullable Process process) {

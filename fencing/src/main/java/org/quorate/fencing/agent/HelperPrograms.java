@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps secrets out of process arguments. The IPMI and SNMP agents pass them to ipmitool and
- * net-snmp as arguments, so they are told to call the scripts in the installation's {@code libexec}
- * instead, which take them from the environment. The scripts are installed, never written at run
- * time: servers mount {@code /run} with {@code noexec}.
+ * The scripts in the installation's {@code libexec} that make the package's agents safe. The IPMI
+ * and SNMP agents would pass secrets to ipmitool and net-snmp as arguments, so they call scripts
+ * that take them from the environment. Answers that an agent would misread as "off" become errors.
+ * The scripts are installed, never written at run time: servers mount {@code /run} {@code noexec}.
  */
 final class HelperPrograms {
   /** The agents that call ipmitool. */
@@ -67,6 +67,13 @@ final class HelperPrograms {
   /** The scripts of the running installation, whose launcher sets the property. */
   static Path installed() {
     return Path.of(System.getProperty("quorate.home", "/usr/lib/quorate"), "libexec");
+  }
+
+  /** The command that runs one of the package's agents. */
+  List<String> command(Path agent) {
+    return agent.endsWith("fence_redfish")
+        ? List.of(directory.resolve("redfish").toString(), agent.toString())
+        : List.of(agent.toString());
   }
 
   /** Moves an agent's secrets from its options to its environment. */
