@@ -96,6 +96,8 @@ final class DirectoryConnection implements AutoCloseable {
       }
     } catch (javax.naming.SizeLimitExceededException more) {
       found.add("more");
+    } catch (PartialResultException elsewhere) {
+      // Active Directory ends a search from a domain's root with references to other partitions.
     } finally {
       results.close();
     }
