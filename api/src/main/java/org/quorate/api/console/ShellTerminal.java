@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.kernel.SystemCalls;
+import org.quorate.storage.process.OomScore;
 
 /** A shell of this node in a terminal of its own (pty(7)), opened for one client. */
 final class ShellTerminal implements ConsoleEnd {
@@ -69,7 +70,7 @@ final class ShellTerminal implements ConsoleEnd {
       ProcessBuilder builder = new ProcessBuilder(argv);
       builder.redirectErrorStream(true);
       builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
-      getty = builder.start();
+      getty = OomScore.reset(builder.start());
       getty.getOutputStream().close();
     } catch (IOException failed) {
       var unused = kernel.close(master);

@@ -9,6 +9,7 @@ import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.quorate.storage.process.OomScore;
 
 /** One run of qemu-img or qemu-io, without a time limit: its duration grows with the disk. */
 final class QemuTool {
@@ -49,7 +50,7 @@ final class QemuTool {
     List<String> command = Stream.concat(launcher.stream(), argv.stream()).toList();
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("LC_ALL", "C");
-    Process process = builder.start();
+    Process process = OomScore.reset(builder.start());
     try {
       process.getOutputStream().close();
       QemuTool run = new QemuTool();

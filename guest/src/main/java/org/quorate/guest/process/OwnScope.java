@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.VmId;
+import org.quorate.storage.process.OomScore;
 
 /**
  * A guest's own place among systemd's units. In the daemon's unit a guest would count as a process
@@ -25,12 +26,14 @@ public final class OwnScope {
   }
 
   /**
-   * The command that runs {@code argv} there; {@code argv} itself on a host without systemd.
+   * The command that runs {@code argv} there if the host has systemd, and in any case without the
+   * daemon's OOM protection.
    *
    * @param properties of the scope, {@code CPUQuota=200%}
    */
-  public static List<String> argv(VmId vmid, List<String> properties, List<String> argv) {
-    return argv(vmid, properties, argv, isPossible(), System.currentTimeMillis());
+  public static List<String> argv(VmId vmid, List<String> properties, List<String> argv)
+      throws InterruptedException {
+    return OomScore.neutral(argv(vmid, properties, argv, isPossible(), System.currentTimeMillis()));
   }
 
   /**

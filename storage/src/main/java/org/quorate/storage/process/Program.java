@@ -50,7 +50,7 @@ public final class Program {
       throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(argv);
     builder.environment().put("LC_ALL", "C");
-    Process process = builder.start();
+    Process process = OomScore.reset(builder.start());
     try {
       Thread.ofVirtual().start(() -> write(input, process.getOutputStream()));
       Output output = new Output(process.getInputStream(), MAX_OUTPUT_BYTES);

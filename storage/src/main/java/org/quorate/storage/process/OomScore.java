@@ -1,0 +1,58 @@
+package org.quorate.storage.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the daemon's protection from the OOM killer from passing on to what it starts. A child
+ * inherits oom_score_adj (proc(5)), and with the daemon's -500 every guest with less than half of
+ * the host's memory would outlive Corosync and Ceph.
+ */
+public final class OomScore {
+  private static final Logger LOG = LoggerFactory.getLogger(OomScore.class);
+  private static final List<String> CHOOM = List.of("choom", "-n", "0", "--");
+
+  /** It takes milliseconds, unless the host is overloaded. */
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private OomScore() {}
+
+  /**
+   * The command that runs a program with the score 0 from its first instruction on, as one that
+   * forks at once needs it. It is {@code argv} itself where the score is 0, or cannot be changed.
+   */
+  public static List<String> neutral(List<String> argv) throws InterruptedException {
+    try {
+      if (!ReadLimit.DEFAULT.readString(Path.of("/proc/self/oom_score_adj")).strip().equals("0")
+          && Program.run(throughChoom(List.of("true")), LIMIT).exitCode() == 0) {
+        return throughChoom(argv);
+      }
+    } catch (IOException failed) {
+      LOG.warn("'{}' inherits the daemon's OOM score: {}", argv.getFirst(), failed.getMessage());
+    }
+    return argv;
+  }
+
+  private static List<String> throughChoom(List<String> argv) {
+    return Stream.concat(CHOOM.stream(), argv.stream()).toList();
+  }
+
+  /** Gives a program that has just been started the score 0, and returns it. */
+  public static Process reset(Process process) {
+    try {
+      Path score = Path.of("/proc", Long.toString(process.pid()), "oom_score_adj");
+      Files.writeString(score, "0", StandardOpenOption.WRITE);
+    } catch (IOException endedOrNotPermitted) {
+      // It has ended already, or a container has fixed the score.
+    }
+    return process;
+  }
+}
