@@ -293,6 +293,30 @@ class ProgramsTest {
   }
 
   @Test
+  void aGuestThatStandsStillIsShownWithTheReason() {
+    Map<String, Object> guest =
+        Map.of(
+            "vmid",
+            320,
+            "name",
+            "db",
+            "status",
+            "running",
+            "qmpstatus",
+            "io-error",
+            "status-reason",
+            "storage 'small' is full");
+    Terminal list = terminal((verb, path, parameters) -> List.of(guest));
+    assertThat(list.run("qm", "list")).isZero();
+    assertThat(list.shown())
+        .contains(" paused ", "storage 'small' is full")
+        .doesNotContain("running");
+    Terminal status = terminal((verb, path, parameters) -> guest);
+    assertThat(status.run("qm", "status", "320")).isZero();
+    assertThat(status.shown()).isEqualTo("status: paused\nreason: storage 'small' is full\n");
+  }
+
+  @Test
   void aGuestWithoutItsConfigurationIsSeen() {
     Map<String, Object> guest =
         Map.of("vmid", 204, "name", "VM 204", "status", "running", "misplaced", "it is gone");

@@ -10,6 +10,7 @@ import org.quorate.model.VmId;
  * @param run the running QEMU; empty when the guest is stopped
  * @param lock the operation that locked the configuration, if any
  * @param maxDiskBytes size of the first disk
+ * @param reason why it does not execute although it has a QEMU, or what its start waits for
  */
 public record GuestStatus(
     VmId vmid,
@@ -21,12 +22,13 @@ public record GuestStatus(
     boolean agent,
     int cpus,
     long maxMemoryBytes,
-    long maxDiskBytes) {
+    long maxDiskBytes,
+    Optional<String> reason) {
   /**
    * A running QEMU.
    *
    * @param qmpStatus QEMU's own word: {@code running}, {@code paused}, …; {@code unknown} when QEMU
-   *     did not answer; empty when it was not asked
+   *     did not answer; when it was not asked, the last that is known, or empty
    * @param cpu fraction of all of the guest's CPUs since the last look
    * @param memoryBytes memory of the host in use
    */
@@ -46,18 +48,9 @@ public record GuestStatus(
     return run.isPresent() ? "running" : "stopped";
   }
 
-  /** The same guest while it runs. */
-  GuestStatus running(Run now) {
+  /** The same guest as it is now. */
+  GuestStatus with(Optional<Run> now, Optional<String> why) {
     return new GuestStatus(
-        vmid,
-        name,
-        Optional.of(now),
-        lock,
-        tags,
-        template,
-        agent,
-        cpus,
-        maxMemoryBytes,
-        maxDiskBytes);
+        vmid, name, now, lock, tags, template, agent, cpus, maxMemoryBytes, maxDiskBytes, why);
   }
 }

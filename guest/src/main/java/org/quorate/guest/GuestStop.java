@@ -1,6 +1,8 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.config.VmConfig;
@@ -8,8 +10,9 @@ import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 
-/** Ends one guest: hard, or by its power button. */
+/** Ends one guest: hard, or by asking it to shut down. */
 final class GuestStop {
   private final Workplace at;
 
@@ -57,16 +60,16 @@ final class GuestStop {
     Duration limit = patience.map(all -> all.dividedBy(2)).orElse(usual);
     boolean ended =
         quit(vmid, patience.isPresent() ? limit : Workplace.QMP_LIMIT, progress)
-            && process.awaitEnd(limit);
+            && process.awaitExit(limit);
     if (!ended) {
       progress.line("QEMU did not quit by itself: sending SIGTERM");
       process.terminate();
-      ended = process.awaitEnd(limit);
+      ended = process.awaitExit(limit);
     }
     if (!ended) {
       progress.line("QEMU ignores SIGTERM: sending SIGKILL");
       process.kill();
-      ended = process.awaitEnd(usual);
+      ended = process.awaitExit(usual);
     }
     if (!ended) {
       throw new IOException(
@@ -99,35 +102,38 @@ final class GuestStop {
   }
 
   /**
-   * Presses the power button and waits for the guest to end. The lock is held only while pressing,
-   * so that a stop can overtake.
+   * Asks the guest to shut down and waits for it to end. The lock is held only while asking, so
+   * that a stop can overtake.
    *
    * @param force end it hard when the time is up
-   * @throws IOException when it has not ended in time and {@code force} is not set
+   * @return false if it was stopped by force
+   * @throws IOException when it has not ended in time and {@code force} is not set, or was killed
    */
-  void shutdown(VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
+  boolean shutdown(VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
     QemuProcess process;
+    Optional<String> deaf;
     try (GuestLocks.Held held = at.lock(vmid)) {
       requireAllowed(vmid, ignoreLock);
       at.bootQueue().settle(vmid);
       var found = at.process(vmid);
       if (found.isEmpty()) {
         at.tidy(vmid);
-        return;
+        return true;
       }
       process = found.get();
       sayBefore(vmid, progress);
-      pressPowerButton(vmid, force, progress);
+      deaf = request(vmid, process, force, progress);
     }
-    boolean ended = process.awaitEnd(limit);
+    boolean ended = deaf.isEmpty() && (process.awaitEnd(limit) || process.awaitRelease());
+    boolean killed = ended && leftPidFile(vmid, process);
+    String failure =
+        "VM "
+            + vmid
+            + deaf.map(why -> " cannot shut down")
+                .orElse(" did not shut down within " + limit.toSeconds() + " s");
     if (!ended && !force) {
-      throw new IOException(
-          "VM "
-              + vmid
-              + " did not shut down within "
-              + limit.toSeconds()
-              + " s: wait longer or stop it");
+      throw new IOException(failure + ": " + deaf.orElse("wait longer or stop it"));
     }
     try (GuestLocks.Held held = at.lock(vmid)) {
       boolean another = at.process(vmid).filter(p -> p.pid() != process.pid()).isPresent();
@@ -135,17 +141,38 @@ final class GuestStop {
         stop(vmid, progress);
       }
     }
+    if (killed) {
+      throw new IOException(
+          "VM "
+              + vmid
+              + " did not shut down: its QEMU process was killed or crashed; see 'journalctl'");
+    }
+    if (!ended) { // no warning of the task: clients that ask for force take that for a failure
+      progress.line("WARN: " + failure + ": stopped by force");
+    }
+    return ended;
   }
 
-  private void pressPowerButton(VmId vmid, boolean force, Progress progress)
+  /** QEMU removes its pid file at every orderly exit. */
+  private boolean leftPidFile(VmId vmid, QemuProcess process) throws IOException {
+    try {
+      String pid = ReadLimit.DEFAULT.readString(Path.of(at.files().pid(vmid))).strip();
+      return pid.equals(Long.toString(process.pid()));
+    } catch (NoSuchFileException removed) {
+      return false;
+    }
+  }
+
+  private Optional<String> request(VmId vmid, QemuProcess process, boolean force, Progress progress)
       throws IOException, InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
-      qmp.execute("system_powerdown", Workplace.QMP_LIMIT);
+    try {
+      return new ShutdownRequest(at, vmid, progress).send();
     } catch (IOException failed) {
-      if (!force) {
+      if (!force && process.alive()) {
         throw failed;
       }
       progress.line("QEMU does not take commands: " + failed.getMessage());
+      return Optional.empty();
     }
   }
 }

@@ -50,12 +50,14 @@ final class GuestWatch {
   }
 
   private final Workplace at;
+  private final Standstills standstills;
   private final Map<VmId, Sample> samples = new ConcurrentHashMap<>();
 
   /** Replaced by each {@link #all}; nothing where nobody counts the changes. */
   private volatile Known known = Known.NOTHING;
 
-  GuestWatch(Workplace at) {
+  GuestWatch(Workplace at, Standstills standstills) {
+    this.standstills = standstills;
     this.at = at;
   }
 
@@ -64,17 +66,23 @@ final class GuestWatch {
    */
   GuestStatus status(VmId vmid, VmConfig config, boolean ask)
       throws IOException, InterruptedException {
-    return with(stopped(vmid, config), at.process(vmid), ask);
+    return with(stopped(vmid, config), at.process(vmid), at.bootQueue().reason(vmid), ask);
   }
 
   /** This node's guests without asking QEMU; ordered by id. */
   List<GuestStatus> all() throws IOException, InterruptedException {
     Map<VmId, Stopped> now = read();
     Map<VmId, QemuProcess> processes = QemuProcess.findAll(at.files(), now.keySet());
+    Map<VmId, String> waiting = at.bootQueue().waiting();
     List<GuestStatus> all = new ArrayList<>();
     for (Map.Entry<VmId, Stopped> guest : now.entrySet()) {
       Optional<QemuProcess> process = Optional.ofNullable(processes.get(guest.getKey()));
-      all.add(with(guest.getValue().status(), process, false));
+      all.add(
+          with(
+              guest.getValue().status(),
+              process,
+              Optional.ofNullable(waiting.get(guest.getKey())),
+              false));
     }
     return all;
   }
@@ -125,32 +133,38 @@ final class GuestWatch {
         agent(config),
         number(config, "sockets") * number(config, "cores"),
         memory(config),
-        firstDisk(config));
+        firstDisk(config),
+        Optional.empty());
   }
 
-  private GuestStatus with(GuestStatus stopped, Optional<QemuProcess> process, boolean ask)
+  private GuestStatus with(
+      GuestStatus stopped, Optional<QemuProcess> process, Optional<String> waiting, boolean ask)
       throws IOException, InterruptedException {
     if (process.isEmpty()) {
       samples.remove(stopped.vmid());
-      return stopped;
+      return waiting.isEmpty() ? stopped : stopped.with(Optional.empty(), waiting);
     }
-    return stopped.running(run(stopped.vmid(), process.get(), stopped.cpus(), ask));
+    GuestStatus.Run run = run(stopped.vmid(), process.get(), stopped.cpus(), ask);
+    return stopped.with(
+        Optional.of(run), standstills.known(stopped.vmid(), process.get()).map(Standstill::reason));
   }
 
   private GuestStatus.Run run(VmId vmid, QemuProcess process, int cpus, boolean ask)
       throws IOException, InterruptedException {
     Taps.Traffic traffic = at.taps().traffic(vmid);
-    String state = "";
+    String state = standstills.known(vmid, process).map(Standstill::state).orElse("");
     long read = 0;
     long written = 0;
     if (ask) {
-      try (QmpClient qmp = at.qmp(vmid, ASK_LIMIT)) {
-        state = qmp.execute("query-status", ASK_LIMIT).path("status").asString("unknown");
-        for (JsonNode block : qmp.execute("query-blockstats", ASK_LIMIT)) {
-          read += block.path("stats").path("rd_bytes").asLong(0);
-          written += block.path("stats").path("wr_bytes").asLong(0);
+      try {
+        state = standstills.ask(vmid, process).map(Standstill::state).orElse("running");
+        try (QmpClient qmp = at.qmp(vmid, ASK_LIMIT)) {
+          for (JsonNode block : qmp.execute("query-blockstats", ASK_LIMIT)) {
+            read += block.path("stats").path("rd_bytes").asLong(0);
+            written += block.path("stats").path("wr_bytes").asLong(0);
+          }
         }
-      } catch (IOException noAnswer) {
+      } catch (IOException | InvalidInput noAnswer) {
         state = "unknown";
       }
     }
@@ -194,7 +208,7 @@ final class GuestWatch {
         .orElse(1);
   }
 
-  private static boolean agent(VmConfig config) {
+  static boolean agent(VmConfig config) {
     try {
       return config
           .get("agent")

@@ -47,6 +47,7 @@ public final class Guests {
   private final GuestStop stop;
   private final Endings endings;
   private final GuestWatch watch;
+  private final Standstills standstills;
   private final GuestAgents agents;
   private final RunningMachines machines;
   private final Disks disks;
@@ -87,9 +88,10 @@ public final class Guests {
     change = new GuestChange(at, edit, start.launches());
     stop = new GuestStop(at);
     endings = new Endings(at);
-    watch = new GuestWatch(at);
+    standstills = new Standstills(at);
+    watch = new GuestWatch(at, standstills);
     agents = new GuestAgents(at);
-    machines = new RunningMachines(at);
+    machines = new RunningMachines(at, standstills);
     disks = new Disks(at);
     snapshots = new Snapshots(at, stop);
     clones = new Clones(at);
@@ -348,16 +350,17 @@ public final class Guests {
   }
 
   /**
-   * Presses the guest's power button and waits.
+   * Asks the guest to shut down, through its agent or else by its power button, and waits.
    *
    * @param limit how long
    * @param force stop it when the time is up, instead of failing
+   * @return false if it was stopped by force
    */
-  public void shutdown(
+  public boolean shutdown(
       VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
     boolean free = ignoreLock || misplaced.runsWithoutFile(vmid);
-    stop.shutdown(vmid, limit, force, free, progress);
+    return stop.shutdown(vmid, limit, force, free, progress);
   }
 
   /** Shuts the guest down and starts it again, with its pending changes. */
@@ -404,6 +407,11 @@ public final class Guests {
       }
       at.tidy(vmid);
     }
+  }
+
+  /** The guests whose QEMU lives and does not execute them. */
+  public Standstills standstills() {
+    return standstills;
   }
 
   /** What guests read at their first start. */

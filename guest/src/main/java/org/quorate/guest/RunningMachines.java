@@ -3,7 +3,9 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.quorate.guest.files.GuestLocks;
+import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
 import tools.jackson.databind.JsonNode;
@@ -12,8 +14,10 @@ import tools.jackson.databind.JsonNode;
 public final class RunningMachines {
   private final Workplace at;
   private final Balloons balloons;
+  private final Standstills standstills;
 
-  RunningMachines(Workplace at) {
+  RunningMachines(Workplace at, Standstills standstills) {
+    this.standstills = standstills;
     this.at = at;
     balloons = new Balloons(at);
   }
@@ -26,9 +30,30 @@ public final class RunningMachines {
   /** Stops the guest's processors, or lets them go on; its memory stays. */
   public void pause(VmId vmid, boolean paused, boolean ignoreLock)
       throws IOException, InterruptedException {
-    var unused = command(vmid, ignoreLock, paused ? "stop" : "cont", Map.of());
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      Workplace.requireUnlocked(vmid, at.config(vmid), ignoreLock);
+      at.requireRunning(vmid);
+      try (QmpClient qmp = at.qmp(vmid)) {
+        boolean asleep = !paused && Standstills.state(qmp).equals("suspended");
+        qmp.execute(paused ? "stop" : asleep ? "system_wakeup" : "cont", Workplace.QMP_LIMIT);
+      }
+      standstills.request(vmid, paused);
+      refreshState(vmid);
+    }
     if (paused) {
       at.blocks(vmid).forgetStill();
+    }
+  }
+
+  /** So that lists show a change at once. */
+  private void refreshState(VmId vmid) throws IOException, InterruptedException {
+    Optional<QemuProcess> process = at.process(vmid);
+    try {
+      if (process.isPresent()) {
+        var unused = standstills.ask(vmid, process.get());
+      }
+    } catch (IOException busy) {
+      // The command was carried out, and the next poll shows it.
     }
   }
 

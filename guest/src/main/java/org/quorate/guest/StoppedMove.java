@@ -23,23 +23,31 @@ record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster
         new IncompleteFailover(at).handOver(vmid, target, progress);
         return;
       }
-      if (terms.localDisks()) {
-        conditions.requireCopiedDisks(vmid, config, target, terms.storages());
-      } else {
-        conditions.requireReachableDisks(vmid, config, target);
-      }
-      CopiedDisks copied = new CopiedDisks(at, terms.storages());
-      if (conditions.syncsReplica(vmid, config, target)) {
-        toReplica(vmid, config, target, copied, terms, progress);
-      } else if (!conditions.localDrives(vmid, config).isEmpty() || copied.renames(vmid, config)) {
-        conditions.requireNoSnapshots(config);
-        new StoppedCopy(at, cluster, copied, terms).run(vmid, config, target, progress);
-      } else {
-        at.store().handOver(vmid, target);
-        at.tidy(vmid);
+      if (!new MoveToDisks(at, conditions, cluster).run(vmid, config, target, terms, progress)) {
+        withDisks(vmid, config, target, terms, progress);
       }
       at.bootQueue().settle(vmid);
       progress.line("VM " + vmid + " is on node '" + target + "' now");
+    }
+  }
+
+  private void withDisks(
+      VmId vmid, VmConfig config, NodeName target, Terms terms, Progress progress)
+      throws IOException, InterruptedException {
+    if (terms.localDisks()) {
+      conditions.requireCopiedDisks(vmid, config, target, terms.storages());
+    } else {
+      conditions.requireReachableDisks(vmid, config, target);
+    }
+    CopiedDisks copied = new CopiedDisks(at, terms.storages());
+    if (conditions.syncsReplica(vmid, config, target)) {
+      toReplica(vmid, config, target, copied, terms, progress);
+    } else if (!conditions.localDrives(vmid, config).isEmpty() || copied.renames(vmid, config)) {
+      conditions.requireNoSnapshots(config);
+      new StoppedCopy(at, cluster, copied, terms).run(vmid, config, target, progress);
+    } else {
+      at.store().handOver(vmid, target);
+      at.tidy(vmid);
     }
   }
 

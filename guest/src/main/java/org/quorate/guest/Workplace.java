@@ -226,7 +226,7 @@ record Workplace(
   Optional<QemuProcess> kill(VmId vmid) throws IOException, InterruptedException {
     Optional<QemuProcess> process = process(vmid);
     process.ifPresent(QemuProcess::kill);
-    if (process.isPresent() && !process.get().awaitEnd(settings.quitLimit())) {
+    if (process.isPresent() && !process.get().awaitExit(settings.quitLimit())) {
       return process;
     }
     Files.deleteIfExists(Path.of(files.pid(vmid)));
@@ -247,6 +247,7 @@ record Workplace(
     taps.remove(vmid);
     HostParts.end(files, vmid);
     ZeroFilter.removeFiles(blocks(vmid));
+    Files.deleteIfExists(Standstills.pauseMark(this, vmid));
     for (String file : files.all(vmid)) {
       Files.deleteIfExists(Path.of(file));
     }

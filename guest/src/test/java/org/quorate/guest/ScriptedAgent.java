@@ -35,6 +35,9 @@ final class ScriptedAgent implements AutoCloseable {
   /** Set by tests: a thaw fails. */
   volatile boolean refusesThaw;
 
+  /** Set by tests: what guest-shutdown does, unless the guest is frozen. */
+  volatile Runnable onShutdown = () -> {};
+
   private final ServerSocketChannel server;
 
   /** Takes the place of the socket that QEMU listens on. */
@@ -61,6 +64,13 @@ final class ScriptedAgent implements AutoCloseable {
   private String answer(String call) throws InterruptedException {
     if (call.contains("guest-sync-delimited")) {
       return "\u00ff{\"return\": " + call.replaceAll(".*\"id\":([0-9]+).*", "$1") + "}\n";
+    }
+    if (call.contains("guest-shutdown")) {
+      if (frozen) {
+        return "{\"error\": {\"desc\": \"the agent is in frozen state\"}}\n";
+      }
+      onShutdown.run();
+      return "";
     }
     if (call.contains("fsfreeze-freeze")) {
       commands.add("freeze");

@@ -28,6 +28,7 @@ import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
@@ -144,6 +145,11 @@ abstract class TwoNodes {
     @Override
     public List<String> obstacles(VmId vmid, boolean running) throws IOException {
       return surely(() -> there.obstacles(vmid, running));
+    }
+
+    @Override
+    public List<StartObstacle> startObstacles(VmId vmid) throws IOException {
+      return surely(() -> there.startCheck().of(vmid).obstacles());
     }
 
     @Override

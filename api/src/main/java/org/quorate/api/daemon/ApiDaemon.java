@@ -490,6 +490,10 @@ public final class ApiDaemon implements AutoCloseable {
             new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
                 .watch(guests),
             SharedMemory.watch(guests.machines(), nodeConfig),
+            new PausedGuests(
+                    line -> clusterLog(clusterFs, SYSLOG_ERROR, line),
+                    line -> clusterLog(clusterFs, SYSLOG_INFO, line))
+                .watch(guests.standstills(), publisher::wake),
             syncJobs.watch(tasks),
             ArmingTimer.watch(crmCommands, () -> isFirst(cluster, settings.node())),
             new BackupJobs(jobs, backups, guests, settings.node(), clock).watch(tasks),

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.quorate.api.overview.GuestState;
 import org.quorate.api.overview.GuestStates;
 import org.quorate.api.rrd.files.FigureHistory;
 import org.quorate.guest.Findings;
@@ -81,6 +83,11 @@ final class LocalGuests implements GuestStates {
     Map<VmId, Map<String, Object>> out = new TreeMap<>();
     try {
       for (GuestStatus guest : guests.list()) {
+        if (guest.run().isEmpty() && guest.reason().isPresent()) {
+          out.put(
+              guest.vmid(),
+              Map.of("status", guest.word(), GuestState.REASON, guest.reason().get()));
+        }
         guest
             .run()
             .ifPresent(
@@ -103,6 +110,10 @@ final class LocalGuests implements GuestStates {
   private static Map<String, Object> row(GuestStatus guest, GuestStatus.Run run) {
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("status", guest.word());
+    if (guest.reason().isPresent()) {
+      out.put(GuestState.QMP_STATUS, run.qmpStatus());
+      out.put(GuestState.REASON, guest.reason().get());
+    }
     out.put("uptime", run.uptime().toSeconds());
     out.put("cpu", run.cpu());
     out.put("mem", run.memoryBytes());
@@ -116,6 +127,7 @@ final class LocalGuests implements GuestStates {
   /** As the history names them: the row with the guest's limits. */
   private static Map<String, Object> figures(GuestStatus guest, Map<String, Object> row) {
     Map<String, Object> out = new LinkedHashMap<>(row);
+    out.keySet().removeAll(Set.of(GuestState.QMP_STATUS, GuestState.REASON));
     out.computeIfPresent(
         "mem", (key, used) -> Math.min(((Number) used).longValue(), guest.maxMemoryBytes()));
     out.put("maxcpu", guest.cpus());

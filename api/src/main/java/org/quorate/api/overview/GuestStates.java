@@ -10,7 +10,7 @@ public interface GuestStates {
    * Those that are not simply stopped.
    *
    * @return {@code status}, and what is known of {@code cpu} (fraction of its cores), {@code mem}
-   *     (bytes), {@code uptime} (seconds)
+   *     (bytes), {@code uptime} (seconds), and the keys of {@link GuestState}
    */
   Map<VmId, Map<String, Object>> now();
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -15,6 +16,12 @@ import tools.jackson.databind.json.JsonMapper;
 public final class Published {
   /** {@code {"100":{"status":"running","cpu":0.1,"mem":…,"uptime":…}}}. */
   public static final String GUESTS = "quorate-guests";
+
+  /**
+   * Stopped guests whose start waits, in the same form. They have a key of their own because
+   * earlier releases take every guest under {@link #GUESTS} for running.
+   */
+  static final String WAITING = "quorate-guests-waiting";
 
   /** {@code {"cpu":…,"maxcpu":…,"mem":…,"maxmem":…,"disk":…,"maxdisk":…,"uptime":…}}. */
   public static final String NODE = "quorate-node";
@@ -50,6 +57,26 @@ public final class Published {
       told.put(node, last);
     }
     return last.guests();
+  }
+
+  /** {@link #guests}, and the stopped guests whose start waits. */
+  Map<String, Map<String, Object>> states(NodeName node) {
+    Map<String, Map<String, Object>> states = new HashMap<>(guests(object(node, WAITING)));
+    if (states.isEmpty()) {
+      return guests(node);
+    }
+    states.putAll(guests(node));
+    return states;
+  }
+
+  /**
+   * The state of a guest whose configuration is on that node; empty if the node has published none.
+   * The caller checks that the node is online.
+   */
+  public Optional<GuestState> state(NodeName node, VmId vmid) {
+    return cluster
+        .published(node, GUESTS)
+        .map(told -> GuestState.of(states(node).getOrDefault(vmid.toString(), Map.of())));
   }
 
   private static Map<String, Map<String, Object>> guests(Object json) {

@@ -13,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,7 +30,11 @@ public final class Publisher implements AutoCloseable {
   private static final int MAX_BYTES = 30_000;
 
   private static final List<Set<String>> LESS =
-      List.of(Set.of("status", "cpu", "mem", "uptime"), Set.of("status"));
+      List.of(
+          Set.of("status", "cpu", "mem", "uptime", GuestState.QMP_STATUS, GuestState.REASON),
+          Set.of("status", GuestState.QMP_STATUS, GuestState.REASON),
+          Set.of("status", GuestState.QMP_STATUS),
+          Set.of("status"));
 
   private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -98,7 +103,9 @@ public final class Publisher implements AutoCloseable {
   private void publish() throws IOException {
     // All is read first: its history is kept while there is nobody to tell.
     Map<String, byte[]> state = new LinkedHashMap<>();
-    state.put(Published.GUESTS, guests());
+    Map<VmId, Map<String, Object>> guests = sources.guests().now();
+    state.put(Published.GUESTS, guests(guests, false));
+    state.put(Published.WAITING, guests(guests, true));
     state.put(Published.TASKS, JSON.writeValueAsBytes(sources.tasks().get()));
     state.put(Published.STORAGES, JSON.writeValueAsBytes(sources.storages().get()));
     state.put(Published.NODE, JSON.writeValueAsBytes(sources.node().get()));
@@ -107,9 +114,10 @@ public final class Publisher implements AutoCloseable {
     }
   }
 
-  private byte[] guests() {
+  private static byte[] guests(Map<VmId, Map<String, Object>> guests, boolean stopped) {
     Map<String, Map<String, Object>> out = new TreeMap<>();
-    sources.guests().now().forEach((id, state) -> out.put(id.toString(), state));
+    guests.forEach((id, state) -> out.put(id.toString(), state));
+    out.values().removeIf(state -> "stopped".equals(state.get("status")) != stopped);
     byte[] json = JSON.writeValueAsBytes(out);
     // The more guests there are, the less is told of each.
     for (Set<String> told : LESS) {

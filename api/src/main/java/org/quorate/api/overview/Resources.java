@@ -84,7 +84,7 @@ public final class Resources {
           !online.contains(guest.node())
               ? UNKNOWN
               : states
-                  .computeIfAbsent(guest.node(), published::guests)
+                  .computeIfAbsent(guest.node(), published::states)
                   .getOrDefault(id, Map.of("status", silent(guest)));
       String haState = haStates.get(guest.kind().service + ":" + id);
       String pool = pools.get(id);
@@ -120,6 +120,11 @@ public final class Resources {
     out.put("node", guest.node().value());
     out.put("name", guest.name());
     out.put("status", state.getOrDefault("status", "stopped"));
+    for (String key : List.of(GuestState.QMP_STATUS, GuestState.REASON)) {
+      if (state.containsKey(key)) {
+        out.put(key, state.get(key));
+      }
+    }
     out.put("template", config.isTemplate() ? 1 : 0);
     out.put("maxcpu", cores(guest));
     out.put("maxmem", config.memoryBytes());

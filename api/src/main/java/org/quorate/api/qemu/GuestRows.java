@@ -31,7 +31,8 @@ final class GuestRows {
                 false,
                 1,
                 0,
-                0));
+                0,
+                Optional.empty()));
     row.remove("pid");
     row.put(
         "misplaced",
@@ -65,6 +66,7 @@ final class GuestRows {
     row.put("diskread", run.diskReadBytes());
     row.put("diskwrite", run.diskWriteBytes());
     row.put("qmpstatus", run.qmpStatus().isEmpty() ? guest.word() : run.qmpStatus());
+    guest.reason().ifPresent(reason -> row.put("status-reason", reason));
     if (guest.run().isPresent()) {
       row.put("pid", run.pid());
     }

@@ -105,7 +105,7 @@ final class PowerMethods {
             this::stop),
         power(
             "shutdown",
-            "Press the VM's power button and wait for it to end.",
+            "Shut the VM down, through its guest agent or else by its power button.",
             locked()
                 .optional("timeout", SECONDS, "How many seconds to wait")
                 .optional("forceStop", Type.BOOLEAN, "Stop it when the time is up")

@@ -1,6 +1,7 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.qemu.Arrangement;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -64,6 +66,31 @@ final class RemoteTarget implements Target {
     } catch (Refused unknown) {
       return List.of(); // an earlier release, which says it when the QEMU is to be started there
     }
+  }
+
+  @Override
+  public List<StartObstacle> startObstacles(VmId vmid) throws IOException {
+    String url = "/nodes/" + node + "/qemu/" + vmid + "/start-check";
+    Object answer;
+    try {
+      answer = call(Verb.GET, url, Map.of()).get("obstacles");
+    } catch (Refused failed) {
+      throw new Refused(
+          "cannot ask node '%s' for the disks of VM %s, which an earlier release does not tell: %s"
+              .formatted(node, vmid, failed.getMessage()),
+          failed);
+    }
+    List<StartObstacle> obstacles = new ArrayList<>();
+    for (Object row : answer instanceof List<?> rows ? rows : List.of()) {
+      for (StartObstacle.Kind kind : StartObstacle.Kind.values()) {
+        if (row instanceof Map<?, ?> one && kind.word().equals(one.get("kind"))) {
+          obstacles.add(
+              new StartObstacle(
+                  kind, String.valueOf(one.get("name")), String.valueOf(one.get("text"))));
+        }
+      }
+    }
+    return obstacles;
   }
 
   @Override

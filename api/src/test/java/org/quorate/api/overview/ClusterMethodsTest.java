@@ -28,6 +28,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 
 /** Three nodes, one of them lost, and what each published. */
 class ClusterMethodsTest {
@@ -65,6 +66,26 @@ class ClusterMethodsTest {
                     new FakeCluster(),
                     new Resources(new FakeCluster(), etcPve),
                     new GuestConfigs(etcPve))));
+  }
+
+  @Test
+  void whyAGuestDoesNotExecuteIsKnownOnEveryNode() {
+    published.put(
+        "n1/quorate-guests",
+        "{\"100\":{\"status\":\"running\",\"qmpstatus\":\"io-error\",\"status-reason\":\"full\"}}");
+    published.put(
+        "n2/quorate-guests-waiting",
+        "{\"101\":{\"status\":\"stopped\",\"status-reason\":\"waiting\"}}");
+    List<Map<String, Object>> rows = new Resources(new FakeCluster(), etcPve).guestRows();
+    assertThat(rows.get(0))
+        .containsEntry("status", "running")
+        .containsEntry("qmpstatus", "io-error")
+        .containsEntry("status-reason", "full");
+    assertThat(rows.get(1))
+        .containsEntry("status", "stopped")
+        .containsEntry("status-reason", "waiting");
+    assertThat(new Published(new FakeCluster()).state(new NodeName("n1"), new VmId(100)))
+        .contains(new GuestState("running", "io-error", Optional.of("full")));
   }
 
   private void guest(String node, int id, String config) throws IOException {

@@ -17,6 +17,7 @@ import picocli.CommandLine.ParseResult;
 /** Guests as text: the columns and lines that administrators' scripts cut by awk. */
 final class GuestText {
   private static final String VERBOSE = "--verbose";
+  private static final String REASON = "status-reason";
   private static final double MIB = 1 << 20;
   private static final double GIB = 1 << 30;
 
@@ -25,7 +26,7 @@ final class GuestText {
   static int list(Session session, @Nullable Object answer, ParseResult parsed) {
     // Written at once: each piece that is printed goes to the caller by itself.
     StringBuilder lines = new StringBuilder();
-    row(lines, "VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID");
+    row(lines, "VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID", "");
     if (answer instanceof List<?> guests) {
       guests.stream()
           .map(guest -> (Map<?, ?>) guest)
@@ -39,14 +40,16 @@ final class GuestText {
                       status(guest),
                       Long.toString(Math.round(number(guest.get("maxmem")) / MIB)),
                       String.format(Locale.ROOT, "%.2f", number(guest.get("maxdisk")) / GIB),
-                      guest.get("pid") == null ? "0" : text(guest.get("pid"))));
+                      guest.get("pid") == null ? "0" : text(guest.get("pid")),
+                      guest.get(REASON) == null ? "" : " " + guest.get(REASON)));
     }
     session.out().print(lines);
     return 0;
   }
 
   private static void row(StringBuilder to, String... cells) {
-    to.append(String.format(Locale.ROOT, "%10s %-20s %-10s %-10s %12s %-10s%n", (Object[]) cells));
+    to.append(
+        String.format(Locale.ROOT, "%10s %-20s %-10s %-10s %12s %-10s%s%n", (Object[]) cells));
   }
 
   static int config(Session session, @Nullable Object answer, ParseResult parsed) {
@@ -107,6 +110,9 @@ final class GuestText {
         return 0;
       }
       session.out().println("status: " + status(status));
+      if (status.get(REASON) != null) {
+        session.out().println("reason: " + status.get(REASON));
+      }
       if ("unknown".equals(status.get("qmpstatus"))) {
         session.err().println("its QEMU does not answer: 'qm stop' ends it if that lasts");
       }
@@ -132,9 +138,19 @@ final class GuestText {
         });
   }
 
-  /** One whose configuration is elsewhere, or gone, is not simply running. */
+  /** One that does not execute, or whose configuration is elsewhere, is not simply running. */
   private static String status(Map<?, ?> guest) {
-    return guest.get("misplaced") == null ? text(guest.get("status")) : "misplaced";
+    if (guest.get("misplaced") != null) {
+      return "misplaced";
+    }
+    if (guest.get(REASON) == null || !"running".equals(guest.get("status"))) {
+      return text(guest.get("status"));
+    }
+    return switch (text(guest.get("qmpstatus"))) {
+      case "suspended" -> "suspended";
+      case "guest-panicked", "internal-error", "shutdown" -> "halted";
+      default -> "paused";
+    };
   }
 
   private static String text(@Nullable Object value) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.model.local.LocalSocket;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
@@ -96,6 +97,10 @@ public final class GuestAgent {
               write(channel, ByteBuffer.wrap((call + "\n").getBytes(StandardCharsets.UTF_8)));
               return line(Channels.newInputStream(channel));
             });
+    return result(command, answer);
+  }
+
+  private static Object result(String command, String answer) throws IOException {
     Map<?, ?> read;
     try {
       read = ANSWERS.readValue(answer, Map.class);
@@ -112,6 +117,35 @@ public final class GuestAgent {
     }
     Object result = read.get("return");
     return result == null ? Map.of() : result;
+  }
+
+  /**
+   * Has the agent power its guest off. The protocol has no answer for success, so this returns when
+   * the limit is over or the channel closes.
+   *
+   * @throws IOException when the agent does not answer a ping, or refuses
+   */
+  public static void shutdown(Path socket, Duration limit) throws IOException {
+    AtomicBoolean sent = new AtomicBoolean();
+    String answer;
+    try {
+      answer =
+          within(
+              socket,
+              limit,
+              channel -> {
+                exchange(channel);
+                write(channel, StandardCharsets.UTF_8.encode("{\"execute\":\"guest-shutdown\"}\n"));
+                sent.set(true);
+                return line(Channels.newInputStream(channel));
+              });
+    } catch (IOException silent) {
+      if (sent.get()) {
+        return;
+      }
+      throw silent;
+    }
+    var unused = result("guest-shutdown", answer);
   }
 
   /** The agent answered that it did not do it. */

@@ -29,6 +29,12 @@ public final class QemuProcess {
   private static final Path PROC = Path.of("/proc");
   private static final Duration POLL = Duration.ofMillis(10);
 
+  /** A process that frees memory shows progress within this, even on a busy host. */
+  private static final Duration FREEING_STEP = Duration.ofSeconds(2);
+
+  /** Twice what the largest guest, 4 TiB in small pages, takes. */
+  private static final Duration FREEING_MAX = Duration.ofMinutes(15);
+
   /** Linux's USER_HZ, the unit of times in /proc/PID/stat. */
   private static final double TICKS_PER_SECOND = 100;
 
@@ -162,6 +168,41 @@ public final class QemuProcess {
       polling.pause();
     }
     return true;
+  }
+
+  /**
+   * As {@link #awaitEnd(Duration)}, for a process that was told to end. It has ended only when its
+   * memory is freed, which takes up to 0.1 s for each GiB, so the wait goes on while that is under
+   * way.
+   */
+  public boolean awaitExit(Duration limit) throws InterruptedException {
+    long residentBefore = residentBytes();
+    return awaitEnd(limit) || awaitFreeing(residentBefore);
+  }
+
+  /** Waits for a process that is exiting already; false at once for any other. */
+  public boolean awaitRelease() throws InterruptedException {
+    return awaitFreeing(0);
+  }
+
+  /**
+   * An exiting process gives up its address space before that is freed, so /proc shows no memory
+   * any more. The freeing then shows as CPU time, which one that hangs in I/O does not use.
+   */
+  private boolean awaitFreeing(long residentBefore) throws InterruptedException {
+    long end = System.nanoTime() + FREEING_MAX.toNanos();
+    long resident = residentBytes();
+    boolean progress = resident == 0 || resident < residentBefore;
+    while (progress && System.nanoTime() - end < 0) {
+      double cpu = cpuSeconds();
+      if (awaitEnd(FREEING_STEP)) {
+        return true;
+      }
+      long now = residentBytes();
+      progress = now < resident || (now == 0 && cpuSeconds() > cpu);
+      resident = now;
+    }
+    return !alive();
   }
 
   /** As {@link #awaitEnd(Duration)}, for another of QEMU's programs. */

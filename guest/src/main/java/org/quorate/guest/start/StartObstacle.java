@@ -3,6 +3,7 @@ package org.quorate.guest.start;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.quorate.storage.VolumeId;
 
 /**
  * Something in a node's present state that makes the start of a guest fail.
@@ -32,6 +33,12 @@ public record StartObstacle(Kind kind, String name, String text) {
     public boolean isTransient() {
       return this == STORAGE || this == VOLUME || this == BRIDGE || this == DEVICE;
     }
+  }
+
+  /** Whether it says that the node cannot reach this volume. */
+  public boolean concerns(VolumeId volume) {
+    return (kind == Kind.VOLUME && name.equals(volume.toString()))
+        || (kind == Kind.STORAGE && name.equals(volume.storage().toString()));
   }
 
   /** The texts of several in one line. */

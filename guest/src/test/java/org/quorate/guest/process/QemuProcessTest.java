@@ -35,6 +35,41 @@ class QemuProcessTest {
   @TempDir Path dir;
 
   @Test
+  void theWaitForAnExitLastsWhileMemoryIsFreedAndNoLonger() throws Exception {
+    Path program = dir.resolve("qemu");
+    String text =
+        """
+        #include <stdio.h>
+        #include <string.h>
+        #include <sys/mman.h>
+        #include <unistd.h>
+        int main(void) {
+          char *memory = mmap(0, 100 << 20, 3, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+          memset(memory, 1, 100 << 20);
+          puts("ready"); fflush(stdout); getchar();
+          for (int i = 0; i < 100; i++, usleep(40000)) munmap(memory + (i << 20), 1 << 20);
+        }
+        """;
+    Path source = Files.writeString(dir.resolve("qemu.c"), text);
+    assertThat(
+            Program.run(List.of("gcc", "-o", program.toString(), source.toString()), LIMIT)
+                .errors())
+        .isEmpty();
+    Process process =
+        new ProcessBuilder(program.toString(), "-pidfile", dir.resolve("100.pid").toString())
+            .start();
+    try {
+      assertThat(process.inputReader().readLine()).isEqualTo("ready");
+      QemuProcess found = QemuProcess.find(new RunFiles(dir.toString()), VM).orElseThrow();
+      assertThat(found.awaitExit(Duration.ofMillis(50))).isFalse();
+      process.getOutputStream().close();
+      assertThat(found.awaitExit(Duration.ofSeconds(2))).isTrue();
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  @Test
   void aProcessThatStillWritesHasNotEnded() throws Exception {
     Path program = dir.resolve("qemu");
     Path source = Files.writeString(dir.resolve("qemu.c"), SOURCE);

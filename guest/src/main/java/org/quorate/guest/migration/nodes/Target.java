@@ -8,6 +8,7 @@ import org.quorate.guest.Refused;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.VmId;
 
 /**
@@ -77,6 +78,11 @@ public interface Target {
    */
   default List<String> obstacles(VmId vmid, boolean running) throws IOException {
     return List.of();
+  }
+
+  /** What keeps a guest of the cluster from starting there now. */
+  default List<StartObstacle> startObstacles(VmId vmid) throws IOException {
+    throw new IOException("that node does not tell which disks it has");
   }
 
   /**

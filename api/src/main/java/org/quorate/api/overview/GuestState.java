@@ -1,0 +1,33 @@
+package org.quorate.api.overview;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Whether a guest of any node executes, as its node has published it.
+ *
+ * @param status {@code running} if it has a QEMU process, else {@code stopped}
+ * @param qmpStatus {@code running}, {@code stopped}, {@code paused}, {@code io-error}, …; a node of
+ *     an earlier release tells only the first two
+ * @param reason why it does not execute, where that is known
+ */
+public record GuestState(String status, String qmpStatus, Optional<String> reason) {
+  /** The key of {@link #qmpStatus} in rows and published states. */
+  public static final String QMP_STATUS = "qmpstatus";
+
+  /** The key of {@link #reason}. */
+  public static final String REASON = "status-reason";
+
+  static GuestState of(Map<String, Object> published) {
+    Object status = published.getOrDefault("status", "stopped");
+    return new GuestState(
+        status.toString(),
+        published.getOrDefault(QMP_STATUS, status).toString(),
+        Optional.ofNullable(published.get(REASON)).map(Object::toString));
+  }
+
+  /** Whether its processors run. */
+  public boolean executes() {
+    return qmpStatus.equals("running");
+  }
+}
