@@ -241,6 +241,9 @@
           <groups>none() | jazzer</groups> <!-- any other tag names a suite; @FuzzTest brings this one -->
           <reportsDirectory>${test.reports}</reportsDirectory>
           <trimStackTrace>false</trimStackTrace>
+          <environmentVariables>
+            <QUORATE_ALLOW_EMULATION>1</QUORATE_ALLOW_EMULATION> <!-- test machines need no KVM -->
+          </environmentVariables>
           <properties>
             <configurationParameters>
               jazzer.hooks = ${fuzz.hooks}

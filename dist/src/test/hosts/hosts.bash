@@ -71,6 +71,7 @@ prepare() { # node
   printf '127.0.0.1 localhost\n10.89.0.1 %s1\n10.89.0.2 %s2\n10.89.0.3 %s3\n' "$host" "$host" "$host" >"$at/root/etc/hosts"
   echo "$host$node" >"$at/root/etc/hostname"
   echo 'tmpfs /run tmpfs nosuid,nodev,noexec,mode=755 0 0' >>"$at/root/etc/fstab" # as Debian's initramfs mounts it
+  echo QUORATE_ALLOW_EMULATION=1 >"$at/root/etc/default/quorate-api" # the containers have no KVM
   chroot "$at/root" chpasswd <<<"root:$password"
   cp "$package" "$at/root/root/"
 }

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.UUID;
+import org.quorate.guest.config.Creation;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.MachineType;
 import org.quorate.guest.config.Net;
+import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
@@ -77,12 +80,12 @@ final class GuestCreation {
     if (Flag.isOn(values.getOrDefault("vmgenid", "1"))) {
       values.put("vmgenid", UUID.randomUUID().toString());
     }
-    values.put(
-        "meta",
-        "creation-qemu="
-            + at.probe().host().version()
-            + ",ctime="
-            + Instant.now().getEpochSecond());
+    String series = at.probe().host().version().machine();
+    values.put("meta", Creation.meta(series, Instant.now()));
+    if (OsType.isWindows(values)) {
+      // Windows takes the devices of another machine version for new ones.
+      values.put("machine", MachineType.pinned(values.getOrDefault("machine", ""), series));
+    }
     List<String> order = new ArrayList<>();
     List<Drive> drives = Drive.seen(values);
     drives.stream().filter(drive -> !drive.cdrom()).limit(1).map(Drive::key).forEach(order::add);

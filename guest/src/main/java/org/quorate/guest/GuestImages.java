@@ -108,13 +108,7 @@ final class GuestImages {
 
   private static Optional<String> obstacle(Drive drive, Image image) {
     if (!image.isLocal()) {
-      // Its storage told when it was made ready; but swtpm opens files only.
-      return drive.key().equals("tpmstate0")
-          ? Optional.of(
-              "tpmstate0: the TPM cannot keep its state on '"
-                  + drive
-                  + "': move it to a storage of files with 'qm disk move'")
-          : Optional.empty();
+      return Optional.empty(); // its storage told when it was made ready
     }
     if (drive.bus() == Drive.Bus.TPMSTATE && image.format() != DiskFormat.RAW) {
       return Optional.of( // swtpm would format it

@@ -98,7 +98,7 @@ final class HostParts {
 
   /** Ends what works for a guest that ended, and gives back what it had. */
   static void end(RunFiles files, VmId vmid) throws IOException {
-    SoftwareTpm.end(Path.of(files.tpmPid(vmid)));
+    SoftwareTpm.end(Path.of(files.tpmPid(vmid)), Path.of(files.tpmState(vmid)));
     for (int index = 0; index < RunFiles.FOLDERS; index++) {
       FolderServer.end(files.folder(vmid, index));
     }

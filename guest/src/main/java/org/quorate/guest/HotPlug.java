@@ -14,6 +14,8 @@ import org.quorate.guest.hotplug.HotChange;
 import org.quorate.guest.hotplug.Parts;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.hotplug.qmp.PluggingQemu;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.qmp.QmpClient;
@@ -101,10 +103,15 @@ final class HotPlug {
   private Optional<String> exchange(
       VmId vmid, SortedMap<String, String> now, SortedMap<String, String> then, QmpClient qmp)
       throws IOException, InterruptedException {
+    QemuProcess process =
+        at.process(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
+    Hardware running = Hardware.of(process.argv());
     Set<String> missing = new HashSet<>(new CdImages(at).missing(now).keySet());
-    Launch before = launches.of(vmid, CdImages.ejected(now, missing), Optional.empty(), true);
+    Launch before =
+        launches.of(vmid, running.over(CdImages.ejected(now, missing)), Optional.empty(), true);
     missing.removeIf(key -> !Objects.equals(now.get(key), then.get(key)));
-    Launch after = launches.of(vmid, CdImages.ejected(then, missing), Optional.empty(), true);
+    Launch after =
+        launches.of(vmid, running.over(CdImages.ejected(then, missing)), Optional.empty(), true);
     Optional<Parts> parts = Parts.between(before.argv(), after.argv());
     if (parts.isEmpty()) {
       return Optional.of("it changes more of the machine than can come and go");
@@ -124,7 +131,7 @@ final class HotPlug {
       for (Tap tap : cables) {
         at.taps().add(tap);
       }
-      qemu.plug(parts.get().fresh());
+      qemu.plug(parts.get().fresh(), running.arrangement().layout());
       plugged = true;
     } finally {
       for (Tap tap : plugged ? List.<Tap>of() : cables) {

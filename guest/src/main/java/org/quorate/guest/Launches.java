@@ -145,6 +145,31 @@ final class Launches {
     return obstacles;
   }
 
+  /**
+   * Why this host cannot run a configuration, whatever its storages and bridges: no KVM, the
+   * machine version, the CPU model, firmware, devices, or a wrong option. Nothing is started.
+   */
+  List<String> hardwareObstacles(VmId vmid, VmConfig config)
+      throws IOException, InterruptedException {
+    List<String> missing = new ArrayList<>();
+    try {
+      SortedMap<String, String> values = nextStart(vmid, config, missing);
+      missing.addAll(HostParts.missing(QemuCommand.needs(vmid, values, host())));
+    } catch (InvalidInput wrong) {
+      missing.add(String.valueOf(wrong.getMessage()));
+    }
+    return missing.stream().distinct().toList();
+  }
+
+  private SortedMap<String, String> nextStart(VmId vmid, VmConfig config, List<String> missing)
+      throws IOException {
+    return new ClusterNames(at, pci)
+        .resolved(
+            vmid,
+            edit.pendingApplied(vmid, config, new ArrayList<>()).values(),
+            unknown -> missing.add(String.valueOf(unknown.getMessage())));
+  }
+
   static long freeMebibytes(String meminfo) {
     Matcher free = FREE.matcher(meminfo);
     return free.find() ? Long.parseLong(free.group(1)) / 1024 : Long.MAX_VALUE;
@@ -153,12 +178,7 @@ final class Launches {
   /** How QEMU would be called, without doing anything. */
   Preview preview(VmId vmid, VmConfig config) throws IOException, InterruptedException {
     List<String> missing = new ArrayList<>();
-    SortedMap<String, String> values =
-        new ClusterNames(at, pci)
-            .resolved(
-                vmid,
-                edit.pendingApplied(vmid, config, new ArrayList<>()).values(),
-                unknown -> missing.add(String.valueOf(unknown.getMessage())));
+    SortedMap<String, String> values = nextStart(vmid, config, missing);
     Map<String, Image> images = new GuestImages(at.storages(), true).expected(values, missing);
     Launch launch = QemuCommand.build(vmid, values, images, host(), at.files());
     launch.taps().stream()

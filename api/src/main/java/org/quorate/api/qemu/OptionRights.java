@@ -50,7 +50,7 @@ final class OptionRights {
     belongs(
         "acpi|amd-sev|arch|audio0|bios|intel-tdx|keyboard|kvm|machine|ostype|rng0|scsihw|smbios1"
             + "|(hostpci|serial|usb|virtiofs)[0-9]+|spice_enhancements|tablet|tdf|vga|vmgenid"
-            + "|watchdog",
+            + "|layout|watchdog",
         "VM.Config.HWType");
   }
 

@@ -63,6 +63,18 @@ public record MachineType(String type) {
     return parts;
   }
 
+  /**
+   * The option with a version in its type; its other parts, and a version that it has, stay.
+   *
+   * @param series of QEMU, {@code 7.2}
+   */
+  public static String pinned(String text, String series) {
+    MachineType type = parse(text);
+    return type.version().isEmpty()
+        ? parts(text).with("type", type.explicit(series)).toString()
+        : text;
+  }
+
   public boolean q35() {
     return type.contains("q35");
   }

@@ -145,6 +145,7 @@ public record VmOption(String name, int family, Kind kind) {
     choice(all, "arch", "x86_64 aarch64");
     choice(all, "bios", "seabios ovmf");
     choice(all, "citype", "configdrive2 nocloud opennebula");
+    choice(all, Layout.KEY, "standard legacy");
     choice(all, "hugepages", "any 2 1024");
     choice(
         all,

@@ -32,7 +32,7 @@ public record Parts(List<Part> gone, List<Part> fresh) {
 
     /** The same without a fixed place on its bus. */
     Part anywhere(String bus) {
-      return new Part(kind, text.replaceFirst(",bus=[^,]+,addr=[^,]+", ",bus=" + bus));
+      return new Part(kind, text.replaceFirst(",bus=[^,]+(,addr=[^,]+)?", ",bus=" + bus));
     }
   }
 

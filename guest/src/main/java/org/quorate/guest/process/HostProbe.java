@@ -1,8 +1,10 @@
 package org.quorate.guest.process;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashSet;
@@ -14,8 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.qemu.Host;
+import org.quorate.guest.qemu.HostFeatures;
 import org.quorate.guest.qemu.Processor;
 import org.quorate.guest.qemu.QemuVersion;
+import org.quorate.model.config.Flag;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Program;
 
@@ -28,6 +32,14 @@ public final class HostProbe {
   private static final Pattern PART =
       Pattern.compile("(?m)^(?:  |name \")([A-Za-z0-9][A-Za-z0-9._-]*)");
 
+  private static final Pattern MACHINE = Pattern.compile("(?m)^pc-(?:i440fx|q35)-[0-9.]+");
+
+  /** Overrides the environment's {@link HostFeatures#ALLOW_EMULATION}. */
+  public static final String ALLOW_EMULATION_PROPERTY = "quorate.allow-emulation";
+
+  /** 2 forbids io_uring to root too; it can be changed at any time (Linux, sysctl/kernel.rst). */
+  private static final Path IO_URING_DISABLED = Path.of("/proc/sys/kernel/io_uring_disabled");
+
   private static final Map<Path, HostProbe> ALL = new ConcurrentHashMap<>();
 
   private final Path binary;
@@ -38,7 +50,7 @@ public final class HostProbe {
     this.binary = binary;
   }
 
-  /** The one of this process for that QEMU: asking it starts it three times. */
+  /** The one of this process for that QEMU: asking it starts it five times. */
   public static HostProbe of(Path binary) {
     return ALL.computeIfAbsent(binary, HostProbe::new);
   }
@@ -61,6 +73,7 @@ public final class HostProbe {
               binary.toString(),
               QemuVersion.parse(result.output()),
               Processor.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))),
+              new HostFeatures(false, false, opensWithIoUring(), false),
               parts(),
               Map.of(),
               Set.of(),
@@ -68,10 +81,56 @@ public final class HostProbe {
       known = host;
       knownFor = installed;
     }
-    return host;
+    return host.with(
+        new HostFeatures(
+            host.processor().virtualizes() && opens("/dev/kvm"),
+            host.processor().virtualizes() && opens("/dev/vhost-net"),
+            host.features().ioUring() && !isIoUringDisabled(),
+            isEmulationAllowed()));
   }
 
-  /** The devices and objects that QEMU lists. */
+  private static boolean isEmulationAllowed() {
+    String setting = System.getenv().getOrDefault(HostFeatures.ALLOW_EMULATION, "0");
+    return Flag.isOn(System.getProperty(ALLOW_EMULATION_PROPERTY, setting));
+  }
+
+  /** A device node can exist without its driver; opening it loads the driver if there is one. */
+  private static boolean opens(String device) {
+    try (FileChannel channel =
+        FileChannel.open(Path.of(device), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      return channel.isOpen();
+    } catch (IOException unavailable) {
+      return false;
+    }
+  }
+
+  private static boolean isIoUringDisabled() throws IOException {
+    return Files.exists(IO_URING_DISABLED)
+        && ReadLimit.DEFAULT.readString(IO_URING_DISABLED).strip().equals("2");
+  }
+
+  /** QEMU may be built without io_uring, and a container's system call filter may forbid it. */
+  private boolean opensWithIoUring() throws IOException, InterruptedException {
+    String file =
+        "driver=file,node-name=probe,read-only=on,locking=off,aio=io_uring,filename="
+            + binary.toString().replace(",", ",,");
+    List<String> argv =
+        List.of(
+            binary.toString(),
+            "-machine",
+            "none",
+            "-nodefaults",
+            "-display",
+            "none",
+            "-blockdev",
+            file,
+            "-monitor",
+            "stdio");
+    Program.Result result = Program.run(argv, "quit\n", LIMIT);
+    return result.exitCode() == 0 && !result.errors().contains("io_uring");
+  }
+
+  /** The devices, objects and machine types that QEMU lists. */
   private Set<String> parts() throws IOException, InterruptedException {
     Set<String> parts = new HashSet<>();
     for (String kind : List.of("-object", "-device")) {
@@ -81,6 +140,10 @@ public final class HostProbe {
         parts.add(name.group(1));
       }
     }
+    MACHINE
+        .matcher(Program.run(List.of(binary.toString(), "-machine", "help"), LIMIT).output())
+        .results()
+        .forEach(type -> parts.add(type.group()));
     return parts;
   }
 }

@@ -31,6 +31,12 @@ public final class SoftwareTpm {
    * @param pid the file that takes its process id
    */
   public static void start(VmId vmid, Tpm tpm, Path pid) throws IOException, InterruptedException {
+    if (tpm.volume().isPresent()) {
+      TpmExport.start(vmid, tpm.volume().get(), Path.of(tpm.state()));
+      if (!tpm.arriving()) {
+        TpmExport.claim(Path.of(tpm.state()));
+      }
+    }
     if (!tpm.arriving() && isBlank(Path.of(tpm.state()))) {
       String version = tpm.tpm2() ? "--tpm2" : "";
       manufacture(version, Path.of(tpm.state()), Path.of(tpm.socket() + ".new"));
@@ -67,9 +73,13 @@ public final class SoftwareTpm {
     }
   }
 
-  /** Ends one that no QEMU ever talked to; one that is gone already is fine. */
-  public static void end(Path pid) throws IOException {
-    var unused = PidFile.end(pid, "file=" + pid);
+  /**
+   * Ends one that no QEMU ever talked to; one that is gone already is fine.
+   *
+   * @param export where its state is exported, if that has no path of its own
+   */
+  public static void end(Path pid, Path export) throws IOException {
+    TpmExport.end(export, PidFile.end(pid, "file=" + pid));
     Files.deleteIfExists(pid);
   }
 

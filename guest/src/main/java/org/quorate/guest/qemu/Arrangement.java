@@ -9,36 +9,47 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.quorate.guest.config.Layout;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
 
 /**
  * How the machine of a running guest is put together, where that is not how its configuration would
  * be built now: the product may have learned more since the guest was started, and devices came and
  * went while it ran. A QEMU that takes the guest over must have the same.
  *
- * @param generation by which rules the machine was built; see {@link #NOW}
+ * @param generation by which rules the machine was built; 1, {@link #LEGACY} or {@link #STANDARD}
  * @param places where PCI devices sit, {@code pci.0/0x5.0} by the device's id; empty when all are
  *     where they were at the start
  * @param dimms the memory that was plugged in, in MiB, by slot
  * @param processors how many it was started with when others came later; 0 when none did
  * @param cpu what its processor was said to be, where its configuration says another one
+ * @param vhost false if it was started on a host without vhost-net: its cards may have negotiated
+ *     features that vhost-net lacks. Only the standard layout uses vhost-net
  */
 public record Arrangement(
     int generation,
     Map<String, String> places,
     List<Integer> dimms,
     int processors,
-    Optional<String> cpu) {
+    Optional<String> cpu,
+    boolean vhost) {
   /** Machines of the first generation know no NUMA, tablet, or bridge, whatever is configured. */
   public static final Arrangement FIRST =
-      new Arrangement(1, Map.of(), List.of(), 0, Optional.empty());
+      new Arrangement(1, Map.of(), List.of(), 0, Optional.empty(), true);
 
-  /** What is built today. */
-  static final int NOW = 2;
+  /** The generation of {@link Layout#LEGACY}. */
+  static final int LEGACY = 2;
 
-  /** Says in a QEMU's command line by which rules it was written; the guest does not see it. */
-  static final String MARK = "null,id=generation" + NOW;
+  /** The generation of {@link Layout#STANDARD}. */
+  static final int STANDARD = 3;
+
+  /** Says in a QEMU's command line that {@link #vhost} is false; the guest does not see it. */
+  static final String NO_VHOST_MARK = "null,id=no-vhost";
+
+  /** Says the same among the options of a running guest, and nowhere else. */
+  static final String NO_VHOST_KEY = "running-without-vhost";
 
   private static final String PLACE = "[a-z0-9._-]{1,40}/0x[0-9a-f]{1,2}\\.[0-7]";
 
@@ -50,7 +61,7 @@ public record Arrangement(
         places.keySet().stream().allMatch(id -> id.matches("[A-Za-z0-9._-]{1,40}"))
             && places.values().stream().allMatch(place -> place.matches(PLACE))
             && dimms.stream().allMatch(size -> size > 0 && size <= 1 << 20);
-    if (!known || generation < 1 || generation > NOW) {
+    if (!known || generation < 1 || generation > STANDARD) {
       throw new InvalidInput(
           "a machine of generation "
               + generation
@@ -58,16 +69,30 @@ public record Arrangement(
     }
   }
 
+  /** Says in a QEMU's command line by which rules it was written; the guest does not see it. */
+  static String mark(int generation) {
+    return "null,id=generation" + generation;
+  }
+
   static Arrangement of(List<String> argv) {
-    return argv.contains(MARK)
-        ? new Arrangement(NOW, Map.of(), List.of(), 0, ForcedCpu.of(argv))
-        : FIRST;
+    for (int generation : List.of(LEGACY, STANDARD)) {
+      if (argv.contains(mark(generation))) {
+        return new Arrangement(
+            generation, Map.of(), List.of(), 0, ForcedCpu.of(argv), !argv.contains(NO_VHOST_MARK));
+      }
+    }
+    return FIRST;
+  }
+
+  public Layout layout() {
+    return generation == STANDARD ? Layout.STANDARD : Layout.LEGACY;
   }
 
   /** Reads what {@link #toString} writes. */
   public static Arrangement parse(String text) {
     int generation = 1;
     int processors = 0;
+    boolean vhost = true;
     Map<String, String> places = new TreeMap<>();
     List<Integer> dimms = new ArrayList<>();
     Optional<String> cpu = Optional.empty();
@@ -78,12 +103,13 @@ public record Arrangement(
       switch (key) {
         case "generation" -> generation = number(value);
         case "processors" -> processors = number(value);
+        case "vhost" -> vhost = Flag.isOn(value);
         case "cpu" -> cpu = Optional.of(URLDecoder.decode(value, StandardCharsets.UTF_8));
         case "dimms" -> Arrays.stream(value.split("\\+")).forEach(size -> dimms.add(number(size)));
         default -> places.put(key, value);
       }
     }
-    return new Arrangement(generation, places, dimms, processors, cpu);
+    return new Arrangement(generation, places, dimms, processors, cpu, vhost);
   }
 
   private static int number(String text) {
@@ -102,6 +128,9 @@ public record Arrangement(
     }
     if (processors > 0) {
       parts.add("processors=" + processors);
+    }
+    if (!vhost) {
+      parts.add("vhost=0");
     }
     cpu.ifPresent(text -> parts.add("cpu=" + URLEncoder.encode(text, StandardCharsets.UTF_8)));
     new TreeMap<>(places).forEach((id, place) -> parts.add(id + "=" + place));

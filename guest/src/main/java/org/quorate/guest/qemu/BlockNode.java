@@ -21,7 +21,7 @@ public final class BlockNode {
    * @param name of the node
    */
   public static Map<String, Object> of(Drive drive, Image image, String name) {
-    Map<String, Object> node = BlockOptions.nested(DriveArguments.options(drive, image));
+    Map<String, Object> node = BlockOptions.nested(DriveArguments.options(drive, image, false));
     node.put("node-name", name);
     return node;
   }

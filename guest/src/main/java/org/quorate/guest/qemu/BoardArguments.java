@@ -117,7 +117,8 @@ final class BoardArguments {
                   rng.maxBytes() == 0
                       ? ""
                       : ",max-bytes=" + rng.maxBytes() + ",period=" + rng.periodMs();
-              line.pci("virtio-rng-pci,rng=rng0" + speed, RNG_SLOT);
+              String id = line.isStandard() ? ",id=rng0-device" : "";
+              line.pci("virtio-rng-pci,rng=rng0" + id + speed, RNG_SLOT);
             });
   }
 

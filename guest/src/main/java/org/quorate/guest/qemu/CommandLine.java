@@ -3,12 +3,15 @@ package org.quorate.guest.qemu;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A command line in the making. Devices with a fixed PCI slot come before those for which QEMU
- * chooses one, so that it never chooses a slot that a later device wants.
+ * A command line in the making. In the standard layout every PCI device gets the slot that {@link
+ * StandardSlots} has for its id. The slots that callers name are those of the legacy layout; there,
+ * devices with a fixed slot come before those for which QEMU chooses one, so that it never chooses
+ * a slot that a later device wants.
  */
 final class CommandLine {
   /** A bus behind the root bus, on which devices can come and go on every machine type. */
@@ -24,13 +27,16 @@ final class CommandLine {
   private final List<String> tail = new ArrayList<>();
   private final String bus;
   private final Map<String, String> places;
+  private final Optional<StandardSlots> standard;
   private boolean bridged;
 
   /**
    * @param bus the machine's root PCI bus
    * @param places where devices of a guest that arrives sit, by their id; see {@link Arrangement}
+   * @param standard empty for the legacy layout
    */
-  CommandLine(String bus, Map<String, String> places) {
+  CommandLine(String bus, Map<String, String> places, Optional<StandardSlots> standard) {
+    this.standard = standard;
     this.bus = bus;
     this.places = places;
     bridged = places.values().stream().anyMatch(place -> place.startsWith(BRIDGE + "/"));
@@ -55,7 +61,17 @@ final class CommandLine {
     return bus;
   }
 
-  /** A PCI device; a slot below 0 leaves the choice to QEMU. */
+  /** Whether the machine has the standard layout. */
+  boolean isStandard() {
+    return standard.isPresent();
+  }
+
+  /** The bus and slot of a device in the standard layout; empty in the legacy one. */
+  Optional<String> standardAddress(String id) {
+    return standard.map(slots -> slots.address(id));
+  }
+
+  /** A PCI device; a legacy slot below 0 leaves the choice to QEMU. */
   CommandLine pci(String device, int slot) {
     String place = place(device);
     if (place != null) {
@@ -90,6 +106,9 @@ final class CommandLine {
 
   private @org.jspecify.annotations.Nullable String place(String device) {
     Matcher id = ID.matcher(device);
+    if (standard.isPresent()) {
+      return standard.get().address(id.matches() ? id.group(1) : device);
+    }
     String place = id.matches() ? places.get(id.group(1)) : null;
     return place == null
         ? null
@@ -113,7 +132,9 @@ final class CommandLine {
   List<String> words() {
     List<String> words = new ArrayList<>(head);
     words.addAll(first);
-    if (bridged) {
+    if (standard.isPresent()) {
+      standard.get().chipset().forEach(device -> to(words, device));
+    } else if (bridged) {
       boolean express = bus.startsWith("pcie");
       words.add("-device");
       words.add(

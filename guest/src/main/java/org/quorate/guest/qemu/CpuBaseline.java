@@ -52,4 +52,16 @@ public record CpuBaseline(String type, String next, SortedMap<String, SortedSet<
     }
     return new CpuBaseline(type, "", new TreeMap<>());
   }
+
+  /** The flags of a type such as {@code x86-64-v3} that a CPU lacks; none for other types. */
+  static SortedSet<String> missing(String type, Set<String> flags) {
+    SortedSet<String> missing = new TreeSet<>();
+    for (Level level : LEVELS) {
+      level.flags.stream().filter(flag -> !flags.contains(flag)).forEach(missing::add);
+      if (level.type.equals(type)) {
+        return missing;
+      }
+    }
+    return new TreeSet<>();
+  }
 }

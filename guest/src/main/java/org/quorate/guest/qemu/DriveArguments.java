@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
@@ -21,11 +22,15 @@ final class DriveArguments {
   private static final int VIRTIO_FIXED = 6;
   private static final int LSI_TARGETS = 7;
 
+  /** Ports of q35's SATA controller for ide0 to ide3: guests know ide2 on the second one. */
+  private static final List<Integer> Q35_IDE_PORTS = List.of(0, 2, 1, 3);
+
   private final CommandLine line;
   private final Map<String, Image> images;
   private final String scsiHardware;
   private final boolean q35;
   private final List<String> bootOrder;
+  private final boolean ioUring;
   private final Set<String> controllers = new HashSet<>();
 
   DriveArguments(
@@ -33,7 +38,9 @@ final class DriveArguments {
       Map<String, Image> images,
       String scsiHardware,
       boolean q35,
-      List<String> bootOrder) {
+      List<String> bootOrder,
+      boolean ioUring) {
+    this.ioUring = ioUring;
     this.line = line;
     this.images = images;
     this.scsiHardware = scsiHardware;
@@ -56,10 +63,10 @@ final class DriveArguments {
             "if=none,id=forgetful-"
                 + drive.key()
                 + ",snapshot=on,"
-                + BlockNode.driveText(options(drive, image)));
+                + BlockNode.driveText(options(drive, image, ioUring)));
       } else {
         node = ",drive=drive-" + drive.key();
-        line.add("-blockdev", BlockNode.text(options(drive, image)));
+        line.add("-blockdev", BlockNode.text(options(drive, image, ioUring)));
       }
     }
     String common = node + ",id=" + drive.key() + bootIndex(drive) + tuning(drive);
@@ -73,7 +80,10 @@ final class DriveArguments {
     }
   }
 
-  static Map<String, Object> options(Drive drive, Image image) {
+  /**
+   * @param ioUring whether the host is known to have io_uring
+   */
+  static Map<String, Object> options(Drive drive, Image image, boolean ioUring) {
     PropertyString p = drive.properties();
     String cache = p.get("cache").orElse("none");
     boolean direct = cache.equals("none") || cache.equals("directsync");
@@ -93,11 +103,20 @@ final class DriveArguments {
     }
     // Native I/O needs a file without the host's cache, which a CD image is read through.
     p.get("aio")
+        .or(() -> drive.cdrom() ? Optional.empty() : defaultAio(image, direct, ioUring))
         .filter(aio -> image.isLocal())
         .filter(aio -> !drive.cdrom() || !aio.equals("native"))
         .ifPresent(aio -> options.put("file.aio", aio));
     options.putAll(image.options(drive.cdrom()));
     return options;
+  }
+
+  /** Native I/O only on block devices: on a file system its submission can block QEMU. */
+  private static Optional<String> defaultAio(Image image, boolean direct, boolean ioUring) {
+    if (direct && "host_device".equals(image.layer(false).get("driver"))) {
+      return Optional.of("native");
+    }
+    return ioUring ? Optional.of("io_uring") : Optional.empty();
   }
 
   private String bootIndex(Drive drive) {
@@ -139,6 +158,8 @@ final class DriveArguments {
           case "virtio-scsi-pci" -> 0;
           default -> drive.index() / LSI_TARGETS;
         };
+    // With virtio, guests of the standard layout find scsiN as LUN N of target 0.
+    boolean byLun = virtio && line.isStandard();
     int target =
         switch (scsiHardware) {
           case "virtio-scsi-single" -> 0;
@@ -159,21 +180,37 @@ final class DriveArguments {
     String about =
         whole
             ? common.replaceAll(",(write-cache|serial|wwn)=(?:[^,]|,,)*", "")
-            : common + named(drive, "vendor") + named(drive, "product") + ssd(drive);
+            : common
+                + named(drive, "vendor")
+                + named(drive, "product")
+                + ssd(drive)
+                + deviceId(drive);
     line.device(
         (drive.cdrom() ? "scsi-cd" : whole ? "scsi-block" : "scsi-hd")
             + ",bus=scsihw"
             + controller
             + ".0,channel=0,scsi-id="
-            + target
-            + ",lun=0"
+            + (byLun ? 0 : target)
+            + ",lun="
+            + (byLun ? drive.index() : 0)
             + about);
   }
 
+  /**
+   * What udev makes {@code /dev/disk/by-id/scsi-0QEMU_QEMU_HARDDISK_drive-scsi0} of. QEMU defaults
+   * to the serial number, or to the name of a {@code -drive}, which a block node does not have.
+   */
+  private String deviceId(Drive drive) {
+    return line.isStandard() && drive.properties().get("serial").isEmpty()
+        ? ",device_id=drive-" + drive.key()
+        : "";
+  }
+
   private void ide(Drive drive, String common) {
+    int port = line.isStandard() ? Q35_IDE_PORTS.get(drive.index()) : drive.index();
     String place =
         q35
-            ? ",bus=ide." + drive.index() + ",unit=0"
+            ? ",bus=ide." + port + ",unit=0"
             : ",bus=ide." + drive.index() / 2 + ",unit=" + drive.index() % 2;
     line.device(
         (drive.cdrom() ? "ide-cd" : "ide-hd")

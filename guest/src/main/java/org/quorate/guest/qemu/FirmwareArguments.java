@@ -16,21 +16,30 @@ final class FirmwareArguments {
   private final UefiFirmware firmware;
   private final String node;
   private final String spare;
+  private final boolean smm;
 
   /**
    * @param disk where the variables are kept
    * @param spare a file for them when nobody keeps them
+   * @param smmPossible whether the machine can guard the variables in System Management Mode
    */
-  FirmwareArguments(Optional<Drive> disk, String spare) {
+  FirmwareArguments(Optional<Drive> disk, String spare, boolean smmPossible) {
     this.disk = disk;
     this.spare = spare;
-    firmware = disk.map(UefiFirmware::of).orElseGet(UefiFirmware::withoutDisk);
+    UefiFirmware plain = disk.map(UefiFirmware::of).orElseGet(UefiFirmware::withoutDisk);
+    // With 4 MB also without keys: the guest's administrator may enrol some at any time.
+    smm = smmPossible && disk.isPresent() && (!plain.isSmall() || hasKeys(disk));
+    firmware = smm ? plain.withSmm() : plain;
     node = disk.map(drive -> "drive-" + drive.key()).orElse("uefi-variables");
+  }
+
+  private static boolean hasKeys(Optional<Drive> disk) {
+    return disk.filter(drive -> drive.properties().flag("pre-enrolled-keys", false)).isPresent();
   }
 
   /** What the machine is told of its chips. */
   String machine() {
-    return ",pflash0=" + CODE + ",pflash1=" + node;
+    return ",pflash0=" + CODE + ",pflash1=" + node + (smm ? ",smm=on" : "");
   }
 
   Need need() {
@@ -43,6 +52,11 @@ final class FirmwareArguments {
   }
 
   Optional<String> warning() {
+    if (hasKeys(disk) && !smm) {
+      return Optional.of(
+          "efidisk0: the VM's kernel can change the Secure Boot keys: protecting them needs machine"
+              + " q35 and layout standard, without memory encryption");
+    }
     return disk.isPresent()
         ? Optional.empty()
         : Optional.of(
@@ -51,6 +65,9 @@ final class FirmwareArguments {
   }
 
   void add(CommandLine line, Map<String, Image> images) {
+    if (smm) {
+      line.add("-global", "driver=cfi.pflash01,property=secure,value=on");
+    }
     line.add(
         "-blockdev",
         "driver=raw,node-name="

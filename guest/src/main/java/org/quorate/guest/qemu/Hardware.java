@@ -2,11 +2,14 @@ package org.quorate.guest.qemu;
 
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.guest.config.Layout;
 import org.quorate.guest.config.MachineType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.config.Flag;
 
 /**
  * What the QEMUs on both sides of a migration must have in common although their hosts differ.
@@ -65,6 +68,23 @@ public record Hardware(
   /** The same with what came and went since the guest was started. */
   public Hardware with(Arrangement now) {
     return new Hardware(machine, kvm, memoryKibibytes, mtus, now);
+  }
+
+  /**
+   * Options that give this machine, for working out what to plug into it. A guest can run with
+   * another layout, machine type or accelerator than its next start would choose.
+   */
+  public SortedMap<String, String> over(SortedMap<String, String> values) {
+    SortedMap<String, String> running = new TreeMap<>(values);
+    running.put(Layout.KEY, arrangement.layout().word());
+    running.put(
+        "machine",
+        MachineType.parts(values.getOrDefault("machine", "")).with("type", machine).toString());
+    running.put("kvm", Flag.text(kvm));
+    if (!arrangement.vhost()) {
+      running.put(Arrangement.NO_VHOST_KEY, Flag.text(true));
+    }
+    return running;
   }
 
   private static Map<String, Integer> mtus(List<String> argv) {

@@ -8,8 +8,8 @@ import java.util.Set;
  *
  * @param binary absolute path of QEMU
  * @param processor runs guests itself if it can; otherwise QEMU translates (TCG)
- * @param parts names of the devices and objects that this QEMU can make, as it lists them itself:
- *     its modules may come in packages of their own
+ * @param parts names of the devices, objects and machine types that this QEMU can make, as it lists
+ *     them itself: its modules may come in packages of their own
  * @param bridges the host's bridges and the size (MTU) of the packets that they carry
  * @param pciFunctions addresses of its PCI devices, {@code 0000:01:00.0}
  * @param adjustablePci those of them that are parts of a device, and become what a guest needs
@@ -18,6 +18,7 @@ public record Host(
     String binary,
     QemuVersion version,
     Processor processor,
+    HostFeatures features,
     Set<String> parts,
     Map<String, Integer> bridges,
     Set<String> pciFunctions,
@@ -33,11 +34,16 @@ public record Host(
   public Host with(
       Map<String, Integer> nowBridges, Set<String> nowPciFunctions, Set<String> nowAdjustablePci) {
     return new Host(
-        binary, version, processor, parts, nowBridges, nowPciFunctions, nowAdjustablePci);
+        binary, version, processor, features, parts, nowBridges, nowPciFunctions, nowAdjustablePci);
+  }
+
+  /** The same host with its kernel and settings as they are now. */
+  public Host with(HostFeatures now) {
+    return new Host(binary, version, processor, now, parts, bridges, pciFunctions, adjustablePci);
   }
 
   /** Whether guests run by the processor's virtualization. */
   public boolean kvm() {
-    return processor.virtualizes();
+    return processor.virtualizes() && features.kvmDevice();
   }
 }

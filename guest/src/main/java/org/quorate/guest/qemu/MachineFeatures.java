@@ -1,7 +1,5 @@
 package org.quorate.guest.qemu;
 
-import java.util.List;
-import java.util.Optional;
 import org.quorate.guest.config.MachineType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.Flag;
@@ -25,30 +23,13 @@ final class MachineFeatures {
     }
   }
 
-  /** What keeps this host's QEMU from building the type; empty when nothing does. */
-  static Optional<Need> newerQemu(MachineType type, Host host) {
-    List<Integer> wanted = type.version();
-    QemuVersion here = host.version();
-    boolean later =
-        !wanted.isEmpty()
-            && (wanted.get(0) > here.major()
-                || wanted.get(0) == here.major() && wanted.get(1) > here.minor());
-    return later
-        ? Optional.of(
-            new Need(
-                "",
-                "machine type '"
-                    + type.type()
-                    + "' came with a later QEMU than this node's "
-                    + here
-                    + ": use "
-                    + (type.q35() ? "q35" : "pc")
-                    + ", or a newer QEMU"))
-        : Optional.empty();
-  }
-
   private boolean isIommu(String kind) {
     return parts.get("viommu").filter(kind::equals).isPresent();
+  }
+
+  /** Whether KVM emulates the interval timer; with a split interrupt controller QEMU does. */
+  boolean hasKernelTimer() {
+    return kvm && !isIommu("intel");
   }
 
   /** For the machine itself. */
@@ -70,7 +51,8 @@ final class MachineFeatures {
     if (isIommu("intel")) {
       line.before("intel-iommu,intremap=on,caching-mode=on" + width);
     } else if (isIommu("virtio")) {
-      line.before("virtio-iommu-pci,id=iommu,bus=" + line.bus() + width);
+      String address = line.standardAddress("iommu").orElse(",bus=" + line.bus());
+      line.before("virtio-iommu-pci,id=iommu" + address + width);
     }
   }
 }

@@ -22,12 +22,14 @@ final class NetArguments {
   private final VmId vmid;
   private final CommandLine line;
   private final Host host;
+  private final boolean vhost;
   private final Optional<Hardware> arriving;
   private final List<String> bootOrder;
   private final List<Tap> taps;
   private final List<String> warnings;
 
   /**
+   * @param vhost whether the host's kernel moves the packets of virtio cards
    * @param arriving what the cards of a guest that arrives were told before
    * @param taps takes the interfaces to make
    * @param warnings takes what has no effect
@@ -36,6 +38,7 @@ final class NetArguments {
       VmId vmid,
       CommandLine line,
       Host host,
+      boolean vhost,
       Optional<Hardware> arriving,
       List<String> bootOrder,
       List<Tap> taps,
@@ -43,6 +46,7 @@ final class NetArguments {
     this.vmid = vmid;
     this.line = line;
     this.host = host;
+    this.vhost = vhost;
     this.arriving = arriving;
     this.bootOrder = bootOrder;
     this.taps = taps;
@@ -66,6 +70,7 @@ final class NetArguments {
               + ",ifname="
               + Tap.name(vmid, net.index())
               + ",script=no,downscript=no"
+              + (vhost && net.model().equals("virtio") ? ",vhost=on" : "")
               + (queues > 1 ? ",queues=" + queues : ""));
     } else {
       line.add("-netdev", "user,id=" + key);

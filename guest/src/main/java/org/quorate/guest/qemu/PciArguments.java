@@ -141,16 +141,22 @@ final class PciArguments {
         throw new InvalidInput(pci.key() + ": pcie=1 needs the machine type q35");
       }
       int port = pci.index();
-      line.pci(
-          "pcie-root-port,id=port-%s,chassis=%d,slot=%d,multifunction=on"
-              .formatted(pci.key(), port + 1, port + 1),
-          PORT_SLOT + port / PORTS_A_SLOT,
-          port % PORTS_A_SLOT);
+      if (line.isStandard()) {
+        StandardSlots.additionalPort(port).ifPresent(line::placed);
+      } else {
+        line.pci(
+            "pcie-root-port,id=port-%s,chassis=%d,slot=%d,multifunction=on"
+                .formatted(pci.key(), port + 1, port + 1),
+            PORT_SLOT + port / PORTS_A_SLOT,
+            port % PORTS_A_SLOT);
+      }
       return ",bus=port-" + pci.key() + ",addr=0x0.%d";
     }
     int slot;
     if (pci.properties().flag("legacy-igd", false)) {
       slot = GRAPHICS_SLOT;
+    } else if (line.isStandard()) {
+      return line.standardAddress(pci.key()).orElseThrow() + ".%d";
     } else if (taken < FREE_SLOTS.size()) {
       slot = FREE_SLOTS.get(taken++);
     } else {

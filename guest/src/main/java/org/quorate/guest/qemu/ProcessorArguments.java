@@ -5,16 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.config.Cpu;
 import org.quorate.guest.config.MemoryEncryption;
+import org.quorate.guest.config.OsType;
 import org.quorate.model.InvalidInput;
 
 /** The guest's processors. */
 final class ProcessorArguments {
-  /**
-   * What Windows does better when it knows that it is a guest (QEMU's "Hyper-V Enlightenments").
-   */
-  private static final List<String> FOR_WINDOWS =
-      List.of("hv-relaxed", "hv-vapic", "hv-spinlocks=0x1fff", "hv-time");
-
   private final Options options;
   private final Host host;
   private final boolean kvm;
@@ -81,16 +76,46 @@ final class ProcessorArguments {
     cpu.traits().stream()
         .filter(trait -> kvm || !trait.contains("phys-bits")) // TCG has one size
         .forEach(parts::add);
-    if (kvm && options.get("ostype").orElse("other").startsWith("w")) {
-      parts.addAll(FOR_WINDOWS);
+    if (line.isStandard()) {
+      implied(model).stream()
+          .filter(flag -> !names(cpu, flag))
+          .forEach(flag -> parts.add("+" + flag));
     }
     if (kvm) {
+      parts.addAll(HyperV.added(enlightenments(line.isStandard()), cpu.flags()));
       // What this CPU lacks would be left out with a warning that nobody reads, and a guest that
       // arrives would lose it while it runs. TCG lacks much that no guest misses.
       parts.add("enforce");
     }
     line.add("-cpu", String.join(",", parts));
     return model;
+  }
+
+  /** Flags that guests of the standard layout have unless their options say otherwise. */
+  private List<String> implied(String model) {
+    List<String> flags = new ArrayList<>();
+    if (model.matches("kvm64(-v[0-9]+)?")) {
+      flags.add("lahf_lm"); // 64-bit Windows requires it since 8.1
+    }
+    if (kvm) {
+      flags.add("kvm_pv_unhalt"); // paravirtual spinlocks
+    }
+    return flags;
+  }
+
+  private static boolean names(Cpu cpu, String flag) {
+    return cpu.flags().stream().anyMatch(own -> own.substring(1).replace('-', '_').equals(flag));
+  }
+
+  private List<String> enlightenments(boolean standard) {
+    List<String> defaults = new ArrayList<>();
+    if (OsType.isWindows(options.values())) {
+      defaults.addAll(HyperV.BASIC);
+    }
+    if (standard && OsType.knowsHyperV(options.values())) {
+      defaults.addAll(HyperV.SYNTHETIC);
+    }
+    return defaults;
   }
 
   /** Guests within the guest: Intel and AMD have a flag each. */

@@ -11,11 +11,13 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.HostPci;
 import org.quorate.guest.config.HostUsb;
 import org.quorate.guest.config.Hotplug;
+import org.quorate.guest.config.Layout;
 import org.quorate.guest.config.MachineType;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.MemoryEncryption;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.OptionCheck;
+import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.SharedMemory;
 import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.Throttle;
@@ -25,6 +27,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
+import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
 
 /**
@@ -44,6 +47,12 @@ public final class QemuCommand {
   /** Whether the guest was started by a release that built machines otherwise. */
   private final boolean first;
 
+  private final boolean standard;
+
+  /** Whether the host's kernel moves the packets of virtio cards. */
+  private final boolean vhost;
+
+  private final HostLimits limits;
   private final List<Tap> taps = new ArrayList<>();
   private final List<Need> needs = new ArrayList<>();
   private final List<String> lent = new ArrayList<>();
@@ -62,16 +71,37 @@ public final class QemuCommand {
     options = new Options(first ? FirstGeneration.of(values) : values);
     this.host = host;
     this.files = files;
+    standard =
+        arriving.map(hardware -> hardware.arrangement().layout()).orElseGet(() -> Layout.of(values))
+            == Layout.STANDARD;
+    limits = new HostLimits(vmid, options, host);
     machine =
         arriving
             .map(hardware -> new MachineType(hardware.machine()))
-            .or(() -> options.get("machine").map(MachineType::parse))
-            .orElse(MachineType.DEFAULT);
+            .orElseGet(this::configuredMachine);
+    boolean singleScsi = options.get("scsihw").filter("virtio-scsi-single"::equals).isPresent();
     line =
         new CommandLine(
             machine.q35() ? "pcie.0" : "pci.0",
-            arriving.map(hardware -> hardware.arrangement().places()).orElse(Map.of()));
+            arriving.map(hardware -> hardware.arrangement().places()).orElse(Map.of()),
+            standard
+                ? Optional.of(new StandardSlots(machine.q35(), singleScsi))
+                : Optional.empty());
     kvm = arriving.map(Hardware::kvm).orElse(host.kvm() && options.flag("kvm", true));
+    vhost =
+        standard
+            && kvm
+            && host.features().vhostNet()
+            && options.get(Arrangement.NO_VHOST_KEY).isEmpty()
+            && arriving.map(hardware -> hardware.arrangement().vhost()).orElse(true);
+  }
+
+  /** Windows without a version in its machine type keeps the one that it was created with. */
+  private MachineType configuredMachine() {
+    MachineType type = options.get("machine").map(MachineType::parse).orElse(MachineType.DEFAULT);
+    return standard && OsType.isWindows(options.values())
+        ? limits.creationSeries().map(type::explicit).map(MachineType::new).orElse(type)
+        : type;
   }
 
   /**
@@ -104,13 +134,28 @@ public final class QemuCommand {
       Optional<Hardware> arriving) {
     if (arriving.isPresent() && arriving.get().kvm() && !host.kvm()) {
       throw new InvalidInput(
-          "the VM runs with KVM and this node's CPU has no virtualization: shut it down to move"
-              + " it");
+          "the VM runs with KVM and this node's CPU has no virtualization: enable it in the"
+              + " node's firmware, or choose another node");
     }
     requireValidChoices(values);
     QemuCommand command = new QemuCommand(vmid, values, host, files, arriving);
     command.warnings.addAll(Unsupported.check(command.options.values()));
     return command.build(images);
+  }
+
+  /**
+   * What a host must have for these options, wherever the volumes are.
+   *
+   * @throws InvalidInput when an option is wrong or asks for something that is not supported
+   */
+  public static List<Need> needs(VmId vmid, SortedMap<String, String> values, Host host) {
+    Map<String, Image> images = new HashMap<>();
+    for (Drive drive : Drive.in(values)) {
+      if (!drive.isEmpty()) {
+        images.put(drive.key(), new Image("/" + drive.key(), DiskFormat.RAW));
+      }
+    }
+    return build(vmid, values, images, host, new RunFiles("/run/qemu-server")).needs();
   }
 
   /** A file may have been edited or restored, and these values reach QEMU as they are. */
@@ -134,12 +179,16 @@ public final class QemuCommand {
         MemoryEncryption.in(options.values())
             .map(wish -> new EncryptionArguments(wish, options, host));
     Optional<String> rom = encryption.flatMap(EncryptionArguments::firmware);
-    Optional<FirmwareArguments> uefi = rom.isPresent() ? Optional.empty() : uefi();
+    Optional<FirmwareArguments> uefi =
+        rom.isPresent() ? Optional.empty() : uefi(encryption.isPresent());
     SharingArguments sharing = new SharingArguments(vmid, options, files);
     List<SharedDirectory> directories = sharing.directories();
     MemoryArguments memory =
         new MemoryArguments(options, host, kvm, arriving, !directories.isEmpty(), needs);
-    MachineFeatures.newerQemu(machine, host).ifPresent(needs::add);
+    if (arriving.isEmpty()) { // one that arrives keeps the accelerator that it has
+      limits.accelerator().ifPresent(reason -> needs.add(new Need("", reason)));
+    }
+    needs.addAll(limits.needs(machine, kvm));
     MachineFeatures features = new MachineFeatures(options, machine, kvm);
     identity(
         uefi.map(FirmwareArguments::machine).orElse("")
@@ -149,6 +198,10 @@ public final class QemuCommand {
     encryption.ifPresent(hidden -> hidden.add(line, needs));
     rom.ifPresent(this::readOnlyFirmware);
     features.add(line);
+    if (standard && features.hasKernelTimer() && OsType.isWindows(options.values())) {
+      // Windows counts the RTC's ticks; replaying the PIT's too makes its clock run fast.
+      line.add("-global", "kvm-pit.lost_tick_policy=discard");
+    }
     if (unplugged || stays) {
       line.add("-S");
     }
@@ -166,11 +219,17 @@ public final class QemuCommand {
     Optional<Tpm> tpm = tpm(images);
     DriveArguments blocks =
         new DriveArguments(
-            line, images, options.get("scsihw").orElse("lsi"), machine.q35(), bootOrder);
+            line,
+            images,
+            options.get("scsihw").orElse("lsi"),
+            machine.q35(),
+            bootOrder,
+            host.features().ioUring());
     for (Drive drive : drives) {
       blocks.add(drive);
     }
-    NetArguments cards = new NetArguments(vmid, line, host, arriving, bootOrder, taps, warnings);
+    NetArguments cards =
+        new NetArguments(vmid, line, host, vhost, arriving, bootOrder, taps, warnings);
     nets.forEach(cards::add);
     UsbArguments.add(HostUsb.in(options.values()), host, line);
     PciArguments passed =
@@ -179,7 +238,7 @@ public final class QemuCommand {
     List<String> extra = options.get("args").map(Words::split).orElse(List.of());
     if (extra.stream().anyMatch(word -> word.contains("bus=ehci."))) {
       // Published command lines for keyboards of old systems count on this controller.
-      line.pci("usb-ehci,id=ehci", -1);
+      usb2Controller();
     }
     List<String> argv = new ArrayList<>(line.words());
     argv.addAll(extra);
@@ -205,6 +264,15 @@ public final class QemuCommand {
             sharing.memory().map(SharedMemory::file)));
   }
 
+  /** The standard layout of q35 has one in its chipset. */
+  private void usb2Controller() {
+    if (!standard) {
+      line.pci("usb-ehci,id=ehci", -1);
+    } else if (!machine.q35()) {
+      line.placed("usb-ehci,id=ehci,bus=pci.0,addr=0x1.7");
+    }
+  }
+
   private void readOnlyFirmware(String file) {
     line.add("-bios", file);
     needs.add(new Need(file, "bios ovmf: '" + file + "' is missing: install the package ovmf"));
@@ -213,13 +281,15 @@ public final class QemuCommand {
     }
   }
 
-  private Optional<FirmwareArguments> uefi() {
+  private Optional<FirmwareArguments> uefi(boolean encrypted) {
     Optional<Drive> disk = options.get("efidisk0").flatMap(text -> Drive.of("efidisk0", text));
     if (!options.get("bios").orElse("seabios").equals("ovmf")) {
       disk.ifPresent(unused -> warnings.add("efidisk0 has no effect with bios seabios"));
       return Optional.empty();
     }
-    FirmwareArguments firmware = new FirmwareArguments(disk, files.firmware(vmid));
+    // Debian's firmware with SMM runs on q35 only, and encrypted guests cannot enter SMM.
+    boolean smm = standard && machine.q35() && !encrypted;
+    FirmwareArguments firmware = new FirmwareArguments(disk, files.firmware(vmid), smm);
     needs.add(firmware.need());
     firmware.warning().ifPresent(warnings::add);
     return Optional.of(firmware);
@@ -240,7 +310,15 @@ public final class QemuCommand {
     line.add("-chardev", "socket,id=tpm0-socket,path=" + escaped(files.tpm(vmid)));
     line.add("-tpmdev", "emulator,id=tpm0,chardev=tpm0-socket");
     line.device("tpm-tis,tpmdev=tpm0");
-    return Optional.of(new Tpm(state.address(), files.tpm(vmid), tpm2, arriving.isPresent()));
+    Optional<Image> exported = state.isLocal() ? Optional.empty() : Optional.of(state);
+    if (exported.isPresent()) {
+      needs.add(
+          new Need(
+              "/dev/fuse",
+              "tpmstate0: a TPM state on this storage needs FUSE: load the kernel module fuse"));
+    }
+    String path = exported.isPresent() ? files.tpmState(vmid) : state.address();
+    return Optional.of(new Tpm(path, exported, files.tpm(vmid), tpm2, arriving.isPresent()));
   }
 
   /** The host's processors that the guest may use, as taskset(1) reads them. */
@@ -279,7 +357,10 @@ public final class QemuCommand {
     line.add("-name", CommandLine.escaped(name) + ",debug-threads=on");
     line.add("-nodefaults", "-no-user-config", "-daemonize", "-pidfile", files.pid(vmid));
     if (!first) {
-      line.add("-chardev", Arrangement.MARK);
+      line.add("-chardev", Arrangement.mark(standard ? Arrangement.STANDARD : Arrangement.LEGACY));
+    }
+    if (standard && kvm && !vhost) {
+      line.add("-chardev", Arrangement.NO_VHOST_MARK);
     }
     line.add("-chardev", "socket,id=qmp,path=" + escaped(files.qmp(vmid)) + ",server=on,wait=off");
     if (host.parts().contains("monitor-qmp")) {
@@ -291,6 +372,8 @@ public final class QemuCommand {
         "-machine",
         machine.explicit(host.version().machine())
             + (options.flag("acpi", true) ? "" : ",acpi=off")
+            // Windows would poll the HPET, which keeps the host busy while the guest idles.
+            + (standard && OsType.knowsHyperV(options.values()) ? ",hpet=off" : "")
             + chips);
     line.add("-accel", kvm ? "kvm" : "tcg");
     Smbios smbios = Smbios.parse(options.get("smbios1").orElse(""));
@@ -313,7 +396,7 @@ public final class QemuCommand {
     if (arriving.isPresent()) {
       line.add("-incoming", "defer");
     }
-    boolean windows = options.get("ostype").orElse("other").matches("w.*");
+    boolean windows = OsType.isWindows(options.values());
     String clock = options.flag("localtime", windows) ? "localtime" : "utc";
     line.add(
         "-rtc",
@@ -323,7 +406,7 @@ public final class QemuCommand {
                 .filter(d -> !d.equals("now"))
                 .map(QemuCommand::escaped)
                 .orElse(clock)
-            + (options.flag("tdf", false) ? ",driftfix=slew" : ""));
+            + (options.flag("tdf", standard && windows) ? ",driftfix=slew" : ""));
   }
 
   static String key(Net net) {

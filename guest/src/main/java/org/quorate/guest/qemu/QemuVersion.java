@@ -25,6 +25,11 @@ public record QemuVersion(int major, int minor, int micro) {
     return major + "." + minor;
   }
 
+  /** Whether this QEMU is older than that series. */
+  boolean isBefore(int otherMajor, int otherMinor) {
+    return major < otherMajor || (major == otherMajor && minor < otherMinor);
+  }
+
   @Override
   public String toString() {
     return major + "." + minor + "." + micro;

@@ -52,6 +52,11 @@ public record RunFiles(String directory) {
     return tpm(vmid) + ".pid";
   }
 
+  /** Where a TPM's state is exported that has no path on the host. */
+  public String tpmState(VmId vmid) {
+    return file(vmid, "tpmstate");
+  }
+
   /** Where its screen is shown to VNC. */
   public String vnc(VmId vmid) {
     return file(vmid, "vnc");

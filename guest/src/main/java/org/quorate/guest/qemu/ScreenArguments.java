@@ -122,6 +122,10 @@ final class ScreenArguments {
 
   /** Without it the viewer's pointer and the guest's are in different places. */
   private void tablet() {
+    if (q35 && line.isStandard()) {
+      line.device("usb-tablet,id=tablet,bus=ehci.0,port=1");
+      return;
+    }
     if (q35) {
       line.bridged("piix3-usb-uhci,id=uhci", TABLET_SLOT);
     } else {

@@ -2,16 +2,21 @@ package org.quorate.guest.qemu;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.quorate.storage.image.Image;
 
 /**
  * The guest's security chip, which a program beside QEMU plays.
  *
  * @param state path of what it stores
+ * @param volume an image that only QEMU reaches, such as one on RBD, and that is exported at that
+ *     path; empty where the path is the volume's own
  * @param socket where QEMU finds it
  * @param tpm2 version 2.0, else 1.2
  * @param arriving whether QEMU brings the state along, from another node or from a saved memory
  */
-public record Tpm(String state, String socket, boolean tpm2, boolean arriving) {
+public record Tpm(
+    String state, Optional<Image> volume, String socket, boolean tpm2, boolean arriving) {
   /** What a swtpm says of itself that locks the state's file and can hand the lock over. */
   private static final String HANDS_OVER = "\"cmdarg-migration\"";
 

@@ -7,9 +7,9 @@ import org.quorate.model.config.PropertyString;
 
 /**
  * UEFI firmware as Debian's package ovmf brings it, by the option {@code efidisk0}: the code
- * belongs to the host, its variables (boot entries, keys) to the guest. The code is the one that
- * can do Secure Boot without System Management Mode, so that it runs on both machine types and
- * under translation; whether Secure Boot is on depends on the keys among the variables.
+ * belongs to the host, its variables (boot entries, keys) to the guest. Whether Secure Boot is on
+ * depends on the keys among the variables; only the code of {@link #withSmm} keeps the guest's
+ * kernel from changing them (README.Debian of ovmf).
  *
  * @param code path of the code
  * @param variables path of the variables that a guest begins with
@@ -45,6 +45,16 @@ public record UefiFirmware(String code, String variables, long bytes) {
         DIRECTORY + "OVMF_CODE" + size + ".fd",
         DIRECTORY + "OVMF_VARS" + size + (keys ? ".ms.fd" : ".fd"),
         bytes);
+  }
+
+  /** The same variables with the code that guards them in System Management Mode. */
+  UefiFirmware withSmm() {
+    return new UefiFirmware(code.replaceFirst("\\.fd$", ".secboot.fd"), variables, bytes);
+  }
+
+  /** Whether these are the variables of a 2 MB flash, whose code Debian 13 no longer has. */
+  public boolean isSmall() {
+    return bytes == SMALL;
   }
 
   /** What the host must have. */

@@ -89,9 +89,9 @@ class QemuCommandTest {
     List<String> now = build(values, host).argv();
     assertThat(now)
         .contains("-numa")
-        .anyMatch(word -> word.startsWith("usb-tablet") || word.startsWith("pcie-pci-bridge"))
-        .anyMatch(word -> word.startsWith("host,kvm=off,hv-relaxed"));
-    assertThat(Hardware.of(now).arrangement()).hasToString("generation=2");
+        .anyMatch(word -> word.startsWith("pci-bridge"))
+        .anyMatch(word -> word.startsWith("host,kvm=off,+kvm_pv_unhalt,hv-relaxed"));
+    assertThat(Hardware.of(now).arrangement()).hasToString("generation=3");
   }
 
   @Test
@@ -133,7 +133,7 @@ class QemuCommandTest {
             "1,sockets=1,cores=3,maxcpus=3",
             "qemu64-x86_64-cpu,id=cpu2,socket-id=0,core-id=2,thread-id=0")
         .anyMatch(word -> word.startsWith("pci-bridge,"));
-    assertThatThrownBy(() -> Arrangement.parse("generation=3"))
+    assertThatThrownBy(() -> Arrangement.parse("generation=4"))
         .hasMessageContaining("bring this node's Quorate up to date first");
   }
 
@@ -211,6 +211,7 @@ class QemuCommandTest {
             "/usr/bin/qemu-system-x86_64",
             new QemuVersion(11, 1, 0),
             new Processor(Set.of(), 6),
+            new HostFeatures(false, false, true, true),
             Set.of("monitor-qmp"),
             Map.of(),
             Set.of(),

@@ -23,13 +23,17 @@ public final class SampleNode {
   static final RunFiles FILES = new RunFiles("/run/qemu-server");
   static final Path RESOURCES = Path.of("src/test/resources");
 
+  private static final String EPYC =
+      "svm sev popcnt pni sse4_1 sse4_2 ssse3 aes avx avx2 bmi1 bmi2 f16c fma abm movbe xsave";
+
   private SampleNode() {}
 
   static Host host(String version, boolean kvm) {
     return new Host(
         "/usr/bin/qemu-system-x86_64",
         QemuVersion.parse("QEMU emulator version " + version),
-        new Processor(kvm ? Set.of("svm", "sev") : Set.of(), 25),
+        new Processor(kvm ? CpuFlags.words(EPYC) : Set.of(), 25),
+        new HostFeatures(kvm, kvm, true, true),
         Set.of("qxl-vga", "usb-host", "sev-guest", "sev-snp-guest"),
         Map.of("vmbr0", 9000, "vmbr1", 1500),
         Set.of("0000:01:00.0", "0000:01:00.1", "0000:02:00.0"),

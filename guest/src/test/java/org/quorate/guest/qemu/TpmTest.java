@@ -2,6 +2,7 @@ package org.quorate.guest.qemu;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TpmTest {
@@ -10,7 +11,8 @@ class TpmTest {
       "{ \"features\": [ \"tpm-2.0\", \"nvram-backend-file\", \"cmdarg-migration\" ] }";
 
   private static String line(boolean tpm2, boolean arriving, String capabilities) {
-    Tpm tpm = new Tpm("/store/100/vm-100-disk-1.raw", "/run/100.swtpm", tpm2, arriving);
+    Tpm tpm =
+        new Tpm("/store/100/vm-100-disk-1.raw", Optional.empty(), "/run/100.swtpm", tpm2, arriving);
     return String.join(" ", tpm.argv(capabilities, "/run/100.swtpm.pid"));
   }
 

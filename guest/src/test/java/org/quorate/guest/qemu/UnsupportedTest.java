@@ -42,6 +42,7 @@ class UnsupportedTest {
           "ivshmem",
           "keyboard",
           "kvm",
+          "layout",
           "localtime",
           "lock",
           "machine",

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.quorate.guest.config.Layout;
 import org.quorate.guest.hotplug.Parts;
 import org.quorate.guest.hotplug.Parts.Part;
 import org.quorate.guest.qemu.BlockNode;
@@ -25,14 +26,15 @@ public final class PluggingQemu {
   /**
    * Makes the parts; when one fails, those before it are taken away again.
    *
+   * @param layout in the legacy one a device whose slot is taken goes to another
    * @throws IOException with QEMU's reason
    */
-  public void plug(List<Part> fresh) throws IOException, InterruptedException {
+  public void plug(List<Part> fresh, Layout layout) throws IOException, InterruptedException {
     List<Part> made = new ArrayList<>();
     boolean all = false;
     try {
       for (Part part : fresh) {
-        make(part);
+        make(part, layout);
         made.add(part);
       }
       all = true;
@@ -43,17 +45,21 @@ public final class PluggingQemu {
     }
   }
 
-  private void make(Part part) throws IOException, InterruptedException {
+  private void make(Part part, Layout layout) throws IOException, InterruptedException {
     switch (part.kind()) {
       case "blockdev" -> qmp.execute("blockdev-add", BlockNode.of(part.text()), LIMIT);
-      case "device" -> device(part);
+      case "device" -> device(part, layout);
       // The monitor reads the very words of the command line.
       case "chardev" -> monitor("chardev-add " + part.text());
       default -> monitor(part.kind() + "_add " + part.text());
     }
   }
 
-  private void device(Part part) throws IOException, InterruptedException {
+  private void device(Part part, Layout layout) throws IOException, InterruptedException {
+    if (layout == Layout.STANDARD) {
+      monitor("device_add " + part.text());
+      return;
+    }
     boolean root = part.text().contains(",bus=pcie.0");
     try {
       monitor("device_add " + (root ? Parts.elsewhere(part) : part).text());
@@ -180,6 +186,7 @@ public final class PluggingQemu {
     plug(
         List.of(
             new Part("object", "memory-backend-ram,id=mem-" + id + ",size=" + mebibytes + "M"),
-            new Part("device", "pc-dimm,id=" + id + ",memdev=mem-" + id + ",slot=" + slot)));
+            new Part("device", "pc-dimm,id=" + id + ",memdev=mem-" + id + ",slot=" + slot)),
+        Layout.STANDARD); // a module's slot is the same in both
   }
 }

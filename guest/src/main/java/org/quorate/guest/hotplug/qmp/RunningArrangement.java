@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.quorate.guest.config.Layout;
 import org.quorate.guest.qemu.Arrangement;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qmp.QmpClient;
@@ -26,9 +27,10 @@ public final class RunningArrangement {
       collect(root.path("devices"), root(started), places);
     }
     boolean asStarted =
-        places.keySet().stream()
-            .allMatch(
-                id -> argv.stream().anyMatch(word -> (word + ",").contains(",id=" + id + ",")));
+        started.arrangement().layout() == Layout.STANDARD // every device is in its own slot
+            || places.keySet().stream()
+                .allMatch(
+                    id -> argv.stream().anyMatch(word -> (word + ",").contains(",id=" + id + ",")));
     List<Integer> dimms = new ArrayList<>();
     for (JsonNode module : qmp.execute("query-memory-devices", LIMIT)) {
       dimms.add((int) (module.at("/data/size").asLong(0) >> 20));
@@ -46,7 +48,8 @@ public final class RunningArrangement {
             asStarted ? Map.of() : places,
             dimms,
             added == 0 ? 0 : processors - added,
-            started.arrangement().cpu()));
+            started.arrangement().cpu(),
+            started.arrangement().vhost()));
   }
 
   private static String root(Hardware hardware) {

@@ -1,0 +1,44 @@
+package org.quorate.guest.config;
+
+import java.util.Locale;
+import java.util.Map;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+
+/**
+ * The hardware that a guest is started with: PCI slots, disk addresses and identifiers, implied CPU
+ * flags and firmware. It follows from the configuration alone, so it is the same on every node and
+ * after a clone, a restore or a rollback.
+ */
+public enum Layout {
+  /** What guests know from Proxmox VE, with a fixed slot for every device. */
+  STANDARD,
+
+  /** What the first releases of Quorate gave their guests. */
+  LEGACY;
+
+  /** The option that overrides what {@code meta} implies. */
+  public static final String KEY = "layout";
+
+  /** The layout of a guest with these options. */
+  public static Layout of(Map<String, String> values) {
+    String chosen = values.get(KEY);
+    if (chosen == null) {
+      return Creation.of(values).filter(Creation::isByFirstReleases).isPresent()
+          ? LEGACY
+          : STANDARD;
+    }
+    for (Layout layout : values()) {
+      if (layout.word().equals(chosen)) {
+        return layout;
+      }
+    }
+    throw new InvalidInput(
+        "option 'layout' cannot be '" + Quoted.of(chosen) + "': use standard or legacy");
+  }
+
+  /** As the option spells it. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

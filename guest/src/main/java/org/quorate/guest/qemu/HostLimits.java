@@ -1,0 +1,102 @@
+package org.quorate.guest.qemu;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import org.quorate.guest.config.Cpu;
+import org.quorate.guest.config.Creation;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.MachineType;
+import org.quorate.model.VmId;
+
+/** What a host's QEMU, kernel and processor cannot give a guest, known without starting it. */
+record HostLimits(VmId vmid, Options options, Host host) {
+  private static final String CPU_DEVICE = "-x86_64-cpu";
+
+  /** Why a guest that wants KVM is not started; empty if it has KVM or may be emulated. */
+  Optional<String> accelerator() {
+    if (!options.flag("kvm", true) || host.kvm() || host.features().emulationAllowed()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "KVM is not available on this node ("
+            + (host.processor().virtualizes()
+                ? "/dev/kvm cannot be opened): load the module kvm_intel or kvm_amd, or"
+                : "its CPU shows neither vmx nor svm):")
+            + " enable virtualization in the firmware. To emulate the CPU, which is slow, use 'qm set "
+            + vmid
+            + " --kvm 0', or set "
+            + HostFeatures.ALLOW_EMULATION
+            + "=1 in /etc/default/quorate-api and restart quorate-api");
+  }
+
+  /** The other limits, as needs that the host cannot meet. */
+  List<Need> needs(MachineType machine, boolean kvm) {
+    List<String> unmet = new ArrayList<>();
+    machine(machine).ifPresent(unmet::add);
+    if (options.get(ForcedCpu.KEY).isEmpty()) {
+      options.get("cpu").map(Cpu::parse).flatMap(cpu -> cpu(cpu, kvm)).ifPresent(unmet::add);
+    }
+    for (Drive drive : Drive.seen(options.values())) {
+      boolean wanted = drive.properties().get("aio").filter("io_uring"::equals).isPresent();
+      if (wanted && !drive.isEmpty() && !host.features().ioUring()) {
+        unmet.add(drive.key() + ": io_uring is not available on this node: remove aio=io_uring");
+      }
+    }
+    return unmet.stream().map(reason -> new Need("", reason)).toList();
+  }
+
+  /** The series of QEMU that the guest was created with, unless this host's is older. */
+  Optional<String> creationSeries() {
+    return Creation.of(options.values())
+        .filter(created -> !host.version().isBefore(created.major(), created.minor()))
+        .map(Creation::series);
+  }
+
+  private Optional<String> machine(MachineType type) {
+    List<Integer> wanted = type.version();
+    QemuVersion here = host.version();
+    if (wanted.isEmpty()) {
+      return Optional.empty();
+    }
+    String newest = new MachineType(type.q35() ? "q35" : "pc").explicit(here.machine());
+    String remedy =
+        ": use 'qm set %s --machine %s' (Windows may then find new network cards and disks)"
+            .formatted(vmid, newest);
+    String named = "machine type '" + type.type() + "' ";
+    if (here.isBefore(wanted.get(0), wanted.get(1))) {
+      return Optional.of(
+          named + "came with a later QEMU than this node's " + here + remedy + ", or a newer QEMU");
+    }
+    return lacks(type.type(), newest)
+        ? Optional.of(named + "is not supported by this node's QEMU " + here + remedy)
+        : Optional.empty();
+  }
+
+  private Optional<String> cpu(Cpu cpu, boolean kvm) {
+    String model = cpu.forQemu().model();
+    if (!model.equals("host") && lacks(model + CPU_DEVICE, "qemu64" + CPU_DEVICE)) {
+      return Optional.of(
+          "cpu: this node's QEMU %s has no model '%s': choose one of 'pvesh get /nodes/localhost/capabilities/qemu/cpu'"
+              .formatted(host.version(), model));
+    }
+    // An option that removes flags may well fit: QEMU decides that.
+    if (!kvm || cpu.flags().stream().anyMatch(flag -> flag.startsWith("-"))) {
+      return Optional.empty();
+    }
+    SortedSet<String> missing = CpuBaseline.missing(cpu.model(), host.processor().flags());
+    return missing.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "cpu: this node's CPU lacks %s of type '%s': see 'quorate cpu-baseline'"
+                .formatted(String.join(", ", missing), cpu.model()));
+  }
+
+  /**
+   * @param usual a name of the same kind that every QEMU has; without it the list is not known
+   */
+  private boolean lacks(String name, String usual) {
+    return host.parts().contains(usual) && !host.parts().contains(name);
+  }
+}
