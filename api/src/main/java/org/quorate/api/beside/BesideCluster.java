@@ -26,6 +26,12 @@ final class BesideCluster implements ClusterView {
   /** Null until it is asked for: help needs no cluster. */
   private @Nullable ClusterInfo known;
 
+  /** Whether {@link #live} has started its watch; never reset. */
+  private boolean following;
+
+  /** What that watch told last; null while the file system is away. */
+  private volatile @Nullable ClusterInfo latest;
+
   BesideCluster(ClusterDaemon daemon) {
     this.daemon = daemon;
   }
@@ -42,6 +48,24 @@ final class BesideCluster implements ClusterView {
       known = now;
     }
     return now;
+  }
+
+  /** The cluster as it is now, for commands that wait for a change of the membership. */
+  synchronized Optional<ClusterInfo> live() {
+    if (!following) {
+      latest = info();
+      following = true;
+      var unused = daemon.watch(this::follow); // until the command's process ends
+    }
+    return Optional.ofNullable(latest);
+  }
+
+  private void follow(ClusterEvent event) {
+    if (event instanceof ClusterEvent.Info(ClusterInfo info)) {
+      latest = info;
+    } else if (event instanceof ClusterEvent.Lost) {
+      latest = null;
+    }
   }
 
   private ClusterInfo ask() {

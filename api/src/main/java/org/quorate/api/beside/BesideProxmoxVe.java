@@ -7,13 +7,15 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.quorate.api.ApiException;
+import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodTable;
+import org.quorate.api.fencing.FencingMethods;
 import org.quorate.api.ha.Evacuation;
+import org.quorate.api.ha.HaFenceMethods;
 import org.quorate.api.ha.HaInsightMethods;
 import org.quorate.api.ha.HaMethods;
 import org.quorate.api.ha.HaProbeMethods;
@@ -27,8 +29,8 @@ import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.AgentSaid;
-import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.fencing.watchdog.MultiplexerWatchdog;
+import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HeldStates;
 import org.quorate.ha.files.Tree;
@@ -42,16 +44,17 @@ import org.quorate.ha.takeover.host.HostLook;
 import org.quorate.ha.takeover.host.Systemd;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.UserId;
 
 /** What the command {@code quorate ha} needs, for one call of it. */
 public final class BesideProxmoxVe {
   private static final Path RUN = Path.of("/run/quorate");
   private static final Path AGENTS = Path.of("/usr/sbin");
-  private static final Duration AGENT_MAX = Duration.ofSeconds(30);
 
   private final PmxcfsClient client;
   private final BesideCluster cluster;
   private final HaFiles files;
+  private final FenceControl devices;
   private final MethodTable table;
 
   private BesideProxmoxVe(PmxcfsClient client) {
@@ -60,12 +63,29 @@ public final class BesideProxmoxVe {
     this.files = HaFiles.besideProxmoxVe(new Tree(Tree.ETC_PVE, Tree.LIMIT));
     HaResources resources = HaResources.of(files, RUN, cluster.daemon(), cluster);
     Evacuation evacuation = new Evacuation(files, cluster, (sid, config, target) -> List.of());
+    BiConsumer<UserId, String> log = FencingMethods.clusterLog(client);
+    this.devices =
+        FenceControl.of(
+            files,
+            new EtcPveLocks(files.tree(), client),
+            cluster::live,
+            new AgentRunner(AGENTS, Tree.ETC_PVE.resolve("priv"), RUN)::start,
+            RUN,
+            Duration.ZERO,
+            line -> log.accept(UserId.ROOT, line));
     this.table =
         new MethodTable(
             List.of(
                 new HaMethods(resources, cluster, evacuation),
                 new HaInsightMethods(resources, cluster, InstantSource.system()),
                 new HaProbeMethods(resources, cluster),
+                new HaFenceMethods(resources, devices),
+                new FencingMethods(
+                    devices,
+                    cluster,
+                    BesideProxmoxVe::noWatchdogDrill,
+                    FencingMethods.OFF_TIME,
+                    log),
                 new HaStartOrderMethods(resources)));
   }
 
@@ -198,22 +218,22 @@ public final class BesideProxmoxVe {
   }
 
   /**
-   * Asks the fence devices of all nodes for their power, which changes nothing.
+   * Asks the fence devices of all nodes for their power, and records the checks.
    *
    * @param say hears of each device and each node without one
    * @return whether all devices answered
    */
   public boolean askFenceDevices(Consumer<String> say) throws IOException, InterruptedException {
-    FenceConfig devices = files.fence();
-    devices.problems().forEach(problem -> say.accept("/etc/pve/ha/fence.cfg " + problem));
-    boolean all = devices.problems().isEmpty();
+    FenceConfig config = files.fence();
+    config.problems().forEach(problem -> say.accept("/etc/pve/ha/fence.cfg " + problem));
+    boolean all = config.problems().isEmpty();
     for (ClusterNode node : cluster.info().nodes()) {
-      List<FenceSwitch> its = devices.of(node.name());
+      List<FenceSwitch> its = config.of(node.name());
       if (its.isEmpty()) {
         say.accept(node.name() + ": no device in /etc/pve/ha/fence.cfg");
       }
       for (FenceSwitch device : its) {
-        AgentResult power = power(device);
+        AgentResult power = devices.checker().check(node.name(), device).answer();
         all &= power.said() != AgentSaid.UNKNOWN;
         say.accept(node.name() + ": " + device.name() + " says " + text(power));
       }
@@ -229,15 +249,9 @@ public final class BesideProxmoxVe {
     };
   }
 
-  private static AgentResult power(FenceSwitch device) throws InterruptedException {
-    CompletableFuture<AgentResult> end = new CompletableFuture<>();
-    var unused =
-        new AgentRunner(AGENTS, Tree.ETC_PVE.resolve("priv"), RUN)
-            .start(device, FenceAction.STATUS, AGENT_MAX, end::complete);
-    try {
-      return end.get();
-    } catch (ExecutionException never) {
-      throw new IllegalStateException(never);
-    }
+  private static Object noWatchdogDrill(NodeName node, Call call) {
+    throw ApiException.failed(
+        "cannot drill the watchdog of %s: beside Proxmox VE only fence devices can be drilled"
+            .formatted(node));
   }
 }

@@ -82,7 +82,6 @@ import org.quorate.api.ha.ArmingTimer;
 import org.quorate.api.ha.CrmCommandMethods;
 import org.quorate.api.ha.CrmCommands;
 import org.quorate.api.ha.Evacuation;
-import org.quorate.api.ha.HaFenceMethods;
 import org.quorate.api.ha.HaGroupMethods;
 import org.quorate.api.ha.HaInsightMethods;
 import org.quorate.api.ha.HaMethods;
@@ -158,7 +157,6 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.Watch;
-import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
@@ -407,13 +405,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new HaProbeMethods(haResources, cluster));
     methods.add(new HaStartOrderMethods(haResources));
     methods.add(new HaSiteMethods(haResources, cluster));
-    methods.add(
-        new HaFenceMethods(
-            haResources,
-            new AgentRunner(
-                AgentRunner.PROGRAMS,
-                settings.etcPve().resolve("priv"),
-                settings.run().resolve("quorate"))));
+    methods.addAll(FenceWiring.methods(settings, haResources, clusterFs, cluster, this::asked));
     methods.add(
         new QemuMethods(
             guests,

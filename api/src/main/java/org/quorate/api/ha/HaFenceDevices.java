@@ -1,7 +1,6 @@
 package org.quorate.api.ha;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -10,19 +9,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.disclosure.OptionView;
 import org.quorate.api.disclosure.Redaction;
-import org.quorate.fencing.agent.AgentResult;
-import org.quorate.fencing.agent.AgentRunner;
+import org.quorate.api.fencing.SwitchReports;
+import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceEntry;
 import org.quorate.fencing.agent.FenceFile;
+import org.quorate.fencing.agent.FenceOptions;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.FenceAction;
+import org.quorate.ha.fencing.device.FenceControl;
+import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -35,15 +35,12 @@ final class HaFenceDevices {
 
   private static final String PASSWORD_FILE = "password_file";
 
-  /** An agent that takes longer is of no use when a node is lost. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
-
   private final HaResources resources;
-  private final AgentRunner agents;
+  private final SwitchReports reports;
 
-  HaFenceDevices(HaResources resources, AgentRunner agents) {
+  HaFenceDevices(HaResources resources, FenceControl control) {
     this.resources = resources;
-    this.agents = agents;
+    this.reports = new SwitchReports(control);
   }
 
   /**
@@ -62,11 +59,12 @@ final class HaFenceDevices {
 
   List<Map<String, Object>> list(Call call) throws IOException {
     String text = resources.files().tree().read(HaFiles.FENCE).orElse("");
-    FenceConfig config = FenceConfig.parse(text);
-    return new FenceFile(text).entries().stream().map(entry -> row(call, entry, config)).toList();
+    FenceStates states = FenceStates.read(resources.files());
+    return new FenceFile(text).entries().stream().map(entry -> row(call, entry, states)).toList();
   }
 
-  private static Map<String, Object> row(Call call, FenceEntry entry, FenceConfig config) {
+  private static Map<String, Object> row(Call call, FenceEntry entry, FenceStates states) {
+    FenceConfig config = states.config();
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("device", entry.name());
     row.put("agent", entry.agent());
@@ -87,11 +85,39 @@ final class HaFenceDevices {
     } else if (!used) {
       row.put("problem", "a bad line of ha/fence.cfg keeps it from being used");
     }
+    row.put(
+        "warnings",
+        entry.connections().stream()
+            .map(FenceEntry.Connection::node)
+            .distinct()
+            .flatMap(node -> states.of(node).stream())
+            .filter(one -> isOf(one.device(), entry))
+            .flatMap(one -> one.warning().stream())
+            .toList());
+    return row;
+  }
+
+  /** For the HA status: one row for each switch that needs attention. */
+  static List<Map<String, Object>> statusRows(HaFiles files, ClusterInfo cluster)
+      throws IOException {
+    FenceStates states = FenceStates.read(files);
+    return cluster.nodes().stream()
+        .flatMap(node -> states.of(node.name()).stream())
+        .flatMap(one -> one.warning().map(warning -> statusRow(one, warning)).stream())
+        .toList();
+  }
+
+  private static Map<String, Object> statusRow(FenceStates.Checked one, String warning) {
+    String id = "fence-device:" + one.node() + ":" + one.device().name();
+    Map<String, Object> row =
+        HaStatus.row("fence-device", id, one.node(), one.node() + " (" + warning + ")");
+    row.put("state", one.check().state().label());
+    row.put("warning", warning);
     return row;
   }
 
   private static boolean isOf(FenceSwitch one, FenceEntry entry) {
-    return one.name().equals(entry.name()) || one.name().startsWith(entry.name() + "/");
+    return one.deviceName().equals(entry.name());
   }
 
   void add(String name, Wish wish) {
@@ -213,39 +239,44 @@ final class HaFenceDevices {
         .orElseThrow(() -> ApiException.failed("there is no fence device '" + name + "'"));
   }
 
-  /** Asks the device how each of its nodes is, from this node; switches nothing. */
+  /** Checks the device for each of its nodes, from this node; switches nothing. */
   List<Map<String, Object>> test(String name) throws IOException {
     FenceConfig config = resources.files().fence();
     FenceEntry entry =
         existing(new FenceFile(resources.files().tree().read(HaFiles.FENCE).orElse("")), name);
-    Map<NodeName, CompletableFuture<AgentResult>> asked = new LinkedHashMap<>();
-    for (FenceEntry.Connection connection : entry.connections()) {
-      config.of(connection.node()).stream()
-          .filter(each -> isOf(each, entry))
-          .forEach(
-              each -> {
-                CompletableFuture<AgentResult> answer = new CompletableFuture<>();
-                agents.start(each, FenceAction.STATUS, PATIENCE, answer::complete);
-                asked.put(connection.node(), answer);
-              });
-    }
     List<Map<String, Object>> rows = new ArrayList<>();
-    asked.forEach(
-        (node, answer) -> {
-          AgentResult result = answer.join();
-          rows.add(
-              Map.of(
-                  "node",
-                  node.value(),
-                  "power",
-                  switch (result.said()) {
-                    case ON -> "on";
-                    case OFF -> "off";
-                    case UNKNOWN -> "unknown";
-                  },
-                  "detail",
-                  result.detail()));
-        });
+    try {
+      for (NodeName node :
+          entry.connections().stream().map(FenceEntry.Connection::node).distinct().toList()) {
+        for (FenceSwitch one : config.of(node)) {
+          if (isOf(one, entry)) {
+            rows.add(reports.test(node, one));
+          }
+        }
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw ApiException.failed("the test of fence device '" + name + "' was interrupted");
+    }
     return rows;
+  }
+
+  /** Changes the given settings of a node or of the cluster, and tells those in force. */
+  Map<String, Object> options(Optional<NodeName> node, Map<String, String> changes)
+      throws IOException {
+    node.ifPresent(name -> resources.refuseUnknown(name, "node"));
+    if (!changes.isEmpty()) {
+      resources
+          .edits()
+          .fence(file -> read(FenceOptions.DELAY, () -> file.withOptions(node, changes)));
+    }
+    FenceConfig config = resources.files().fence();
+    FenceOptions options = node.map(config::optionsOf).orElse(config.options());
+    OptionalInt delay = options.delaySeconds();
+    return Map.of(
+        FenceOptions.DELAY,
+        delay.isPresent() ? Integer.toString(delay.getAsInt()) : FenceOptions.AUTO,
+        FenceOptions.POWER_ON,
+        options.powerOn() ? 1 : 0);
   }
 }

@@ -1,6 +1,8 @@
 package org.quorate.api.ha;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
@@ -10,7 +12,9 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.fencing.agent.AgentRunner;
+import org.quorate.fencing.agent.FenceOptions;
+import org.quorate.ha.fencing.device.FenceControl;
+import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 
 /** {@code /cluster/ha/quorate/fence}: the devices that switch nodes off. */
@@ -22,8 +26,8 @@ public final class HaFenceMethods implements MethodSet {
 
   private final HaFenceDevices devices;
 
-  public HaFenceMethods(HaResources resources, AgentRunner agents) {
-    this.devices = new HaFenceDevices(resources, agents);
+  public HaFenceMethods(HaResources resources, FenceControl control) {
+    this.devices = new HaFenceDevices(resources, control);
   }
 
   @Override
@@ -69,6 +73,26 @@ public final class HaFenceMethods implements MethodSet {
               devices.remove(call.path("device"));
               return null;
             }),
+        change(
+            Verb.PUT,
+            HaMethod.OWN + "/fence-options",
+            "Set the delay before fencing and the power-on after it, and show the settings.",
+            Parameters.builder()
+                .optional("node", Type.text(64), "Only for this node; by default for the cluster")
+                .optional(
+                    FenceOptions.DELAY,
+                    Type.text(4),
+                    "Seconds from a node's loss until it is fenced, 0 to 120; auto is 4 with one Corosync link, else 0")
+                .optional(
+                    FenceOptions.POWER_ON,
+                    Type.BOOLEAN,
+                    "Switch a fenced node on again after the recovery")
+                .build(),
+            call -> {
+              Map<String, String> changes = new TreeMap<>(call.all());
+              changes.remove("node");
+              return devices.options(call.optional("node").map(NodeName::new), changes);
+            }),
         HaMethod.write(
             Verb.POST,
             DEVICE + "/test",
@@ -89,7 +113,7 @@ public final class HaFenceMethods implements MethodSet {
         .optional("ip", Type.text(256), "Its address")
         .optional("username", Type.text(256), "Who signs in there")
         .optional("password", Type.text(1, 1024), "Kept in a file that only root can read")
-        .optional("options", Type.text(4096), "Its agent's other options: lanplus=1 cipher=3")
+        .optional("options", Type.text(4096), "Its agent's other options: lanplus=1 power_wait=0")
         .build();
   }
 

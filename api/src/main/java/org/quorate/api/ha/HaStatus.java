@@ -96,6 +96,7 @@ final class HaStatus {
     for (ClusterNode node : cluster.nodes()) {
       ledger(node.name()).ifPresent(rows::add);
     }
+    rows.addAll(HaFenceDevices.statusRows(files, cluster));
     for (FileNotice notice : new HaFileNotices(files).read()) {
       rows.add(notice(notice));
     }

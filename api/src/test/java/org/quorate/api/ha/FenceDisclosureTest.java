@@ -12,7 +12,6 @@ import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
-import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.model.UserId;
 
 /** Fence agents have hundreds of options; only the common ones are shown to auditors. */
@@ -29,8 +28,7 @@ class FenceDisclosureTest extends HaStory {
         """);
     MethodTable methods =
         new MethodTable(
-            List.of(
-                new HaFenceMethods(resources, new AgentRunner(directory, directory, directory))),
+            List.of(new HaFenceMethods(resources, devices)),
             user -> Optional.of((path, privilege) -> true));
     Caller auditor = new Caller(UserId.parse("anna@pve"), "127.0.0.1", null, null, false);
     assertThat(

@@ -14,6 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
+import org.quorate.fencing.agent.FenceSwitch;
+import org.quorate.fencing.ledger.DeviceCheck;
+import org.quorate.ha.files.FenceCheckFiles;
 
 /** Fence devices over the API: the lines that people wrote stay, and no secret is told. */
 class HaFenceMethodsTest extends HaStory {
@@ -63,16 +66,27 @@ class HaFenceMethodsTest extends HaStory {
   }
 
   @Test
-  void secretsAreNotListed() {
+  void secretsAreNotListed() throws IOException {
+    for (FenceSwitch one : resources.files().fence().of(NODE1)) {
+      new FenceCheckFiles(resources.files())
+          .write(NODE1, one, DeviceCheck.NEVER.after(DeviceCheck.Result.ON, 1, "node2", ""));
+    }
     assertThat(call(Verb.GET, DEVICES, Map.of()))
         .isEqualTo(
             List.of(
                 Map.of(
-                    "device", "pdu",
-                    "agent", "fence_apc",
-                    "ip", "10.0.0.9",
-                    "options", "ssh_options=\"-o A=b\"",
-                    "nodes", List.of("node1/3", "node1/4"))));
+                    "device",
+                    "pdu",
+                    "agent",
+                    "fence_apc",
+                    "ip",
+                    "10.0.0.9",
+                    "options",
+                    "ssh_options=\"-o A=b\"",
+                    "nodes",
+                    List.of("node1/3", "node1/4"),
+                    "warnings",
+                    List.of())));
   }
 
   @Test
@@ -96,9 +110,15 @@ class HaFenceMethodsTest extends HaStory {
     Files.createDirectories(agent.getParent());
     Files.writeString(agent, "#!/bin/sh\ncat >/dev/null\necho Status: ON\n");
     Files.setPosixFilePermissions(agent, PosixFilePermissions.fromString("rwx------"));
-    assertThat(call(Verb.POST, BMC + "/test", Map.of()))
-        .isEqualTo(
-            List.of(Map.of("node", "node1", "power", "on", "detail", "exit code 0: Status: ON")));
+    assertThat((List<?>) call(Verb.POST, BMC + "/test", Map.of()))
+        .singleElement()
+        .satisfies(
+            answer ->
+                assertThat(row(answer))
+                    .containsEntry("node", "node1")
+                    .containsEntry("power", "on")
+                    .containsEntry("state", "verified")
+                    .containsKey("detail"));
   }
 
   private void add() {

@@ -9,6 +9,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
+import org.quorate.fencing.ledger.DeviceCheck;
+import org.quorate.ha.files.FenceCheckFiles;
 
 /** Why and forecast, asked over the API. */
 class HaInsightMethodsTest extends HaStory {
@@ -21,6 +23,11 @@ class HaInsightMethodsTest extends HaStory {
         "nodes/node1/qemu-server/100.conf", "name: web\nmemory: 2048\nscsi0: nas:vm-100-disk-0\n");
     write("storage.cfg", "nfs: nas\n\tserver 10.0.0.1\n\texport /x\n");
     write("ha/fence.cfg", "device bmc fence_ipmilan ip=10.0.0.9\nconnect bmc node=node1 plug=1\n");
+    new FenceCheckFiles(resources.files())
+        .write(
+            NODE1,
+            resources.files().fence().of(NODE1).getFirst(),
+            DeviceCheck.NEVER.after(DeviceCheck.Result.ON, 1, "node2", ""));
     write(
         "corosync.conf",
         "nodelist {\n node {\n name: node1\n quorum_votes: 1\n }\n node {\n name: node2\n"

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,11 +27,14 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.OnBehalf;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.api.fencing.FencingMethods;
 import org.quorate.api.overview.ClusterView;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.fencing.agent.AgentRunner;
+import org.quorate.ha.fencing.device.DeviceQueue;
+import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.Tree;
 import org.quorate.ha.locks.ClusterLocks;
@@ -58,6 +62,13 @@ abstract class HaStory {
   MethodTable table;
   HaResources resources;
   CrmCommands commands;
+  FenceControl devices;
+  DeviceQueue.Runner agents;
+  FencingMethods.Watchdogs watchdogs = (node, call) -> Map.of();
+
+  /** The cluster log's lines about fence devices. */
+  final List<String> audit = new ArrayList<>();
+
   final Map<String, LockStore.Owner> locks = new HashMap<>();
 
   @BeforeEach
@@ -73,6 +84,17 @@ abstract class HaStory {
     Evacuation evacuation = new Evacuation(files, cluster(), HaStory::obstacles);
     commands = new CrmCommands(resources, cluster(), evacuation);
     HaMethods methods = new HaMethods(resources, cluster(), evacuation);
+    agents =
+        new AgentRunner(directory.resolve("sbin"), directory.resolve("priv"), directory)::start;
+    devices =
+        FenceControl.of(
+            files,
+            lockStore(),
+            () -> Optional.of(cluster().info()),
+            (device, action, timeout, end) -> agents.start(device, action, timeout, end),
+            directory,
+            Duration.ZERO,
+            audit::add);
     table =
         new MethodTable(
             List.of(
@@ -82,10 +104,13 @@ abstract class HaStory {
                 new HaInsightMethods(resources, cluster(), InstantSource.system()),
                 new HaProbeMethods(resources, cluster()),
                 new HaStartOrderMethods(resources),
-                new HaFenceMethods(
-                    resources,
-                    new AgentRunner(
-                        directory.resolve("sbin"), directory.resolve("priv"), directory)),
+                new HaFenceMethods(resources, devices),
+                new FencingMethods(
+                    devices,
+                    cluster(),
+                    (node, call) -> watchdogs.starve(node, call),
+                    Duration.ZERO,
+                    (user, line) -> audit.add(user + " " + line)),
                 new HaSiteMethods(resources, cluster()),
                 new HaRuleMethods(resources)),
             user -> Optional.of((path, privilege) -> false));

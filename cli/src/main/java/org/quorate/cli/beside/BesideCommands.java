@@ -8,6 +8,7 @@ import org.quorate.api.beside.BesideProxmoxVe;
 import org.quorate.api.local.Session;
 import org.quorate.cli.Program;
 import org.quorate.cli.Programs;
+import org.quorate.cli.fence.FenceCommands;
 import org.quorate.cli.hamanager.HaManager;
 import org.quorate.cli.schema.BashCompletion;
 import org.quorate.cli.schema.Commands;
@@ -69,6 +70,7 @@ public final class BesideCommands implements Program {
     ha.addSubcommand("fence", fence(session));
     ha.addSubcommand("without", without());
     program.addSubcommand("ha", ha);
+    program.addSubcommand("fence", FenceCommands.spec(session));
     program.addSubcommand("completion", completion(session));
     return program;
   }

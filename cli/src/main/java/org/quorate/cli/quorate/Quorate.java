@@ -4,6 +4,7 @@ import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
 import org.quorate.cli.Program;
+import org.quorate.cli.fence.FenceCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,6 +23,7 @@ public final class Quorate implements Program {
             "quorate clusterfs status",
             "quorate migratable 100",
             "quorate cpu-baseline",
+            "quorate fence list",
             "quorate api coverage");
     program.addSubcommand("history", HistoryCommand.spec(session));
     CommandSpec clusterFs =
@@ -43,6 +45,7 @@ public final class Quorate implements Program {
         ApiCommand.of("cpu-baseline", Verb.GET, "/nodes/{node}/quorate/cpu-baseline")
             .show(CpuBaselineText::show)
             .example("quorate cpu-baseline"));
+    program.addSubcommand("fence", FenceCommands.spec(session));
     program.addSubcommand("api", ApiCommands.spec(session));
     program.addSubcommand("completion", CompletionCommand.spec(session));
     program.addSubcommand("manual", ManualCommand.spec(session));

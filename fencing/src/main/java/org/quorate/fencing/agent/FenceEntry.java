@@ -33,6 +33,12 @@ public record FenceEntry(
       return plug == null ? node.value() : node + "/" + plug;
     }
 
+    /** "pdu", or "pdu/3" on plug 3; "port" is the agents' older name for the plug. */
+    public String switchName(String device) {
+      String plug = options.getOrDefault(PLUG, options.get("port"));
+      return plug == null ? device : device + "/" + plug;
+    }
+
     /** The connection that {@link #place} tells of. */
     public static Connection at(String place) {
       int slash = place.indexOf('/');

@@ -181,8 +181,8 @@ final class FenceReader {
   }
 
   private static String switchName(Connection connection) {
-    String plug = connection.options().getOrDefault("plug", connection.options().get("port"));
-    return plug == null ? connection.device() : connection.device() + "/" + plug;
+    return new FenceEntry.Connection(connection.node(), connection.priority(), connection.options())
+        .switchName(connection.device());
   }
 
   static Map<String, String> options(List<String> words) {

@@ -30,6 +30,8 @@ public record Evidence(Kind kind, Moment at, NodeName by, String detail) {
     LEASE_EXPIRED("lease-expired"),
     /** A person vouched that the node is off. */
     OPERATOR_CONFIRMED("operator-confirmed"),
+    /** The node was switched on again after the proof, which stays valid while it boots. */
+    POWER_ON("power-on"),
     /** The node is a member again: everything before is history. */
     RETURNED("returned");
 

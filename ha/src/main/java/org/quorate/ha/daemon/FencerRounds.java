@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.fencing.StorageFencing;
 import org.quorate.ha.fencing.driver.Fencer;
 import org.quorate.ha.fencing.driver.StorageAgent;
+import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.GuardedDisks;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
@@ -52,8 +55,8 @@ final class FencerRounds implements Rounds.Round {
   /** What was read of each lost node since it is lost; an entry goes when the node is back. */
   private final Map<NodeName, Fencer.Told> told = new ConcurrentHashMap<>();
 
-  /** fence.cfg as last read; kept while it cannot be read. */
-  private volatile FenceConfig devices = FenceConfig.empty();
+  /** fence.cfg and the devices' checks as last read; kept while they cannot be read. */
+  private final AtomicReference<FenceStates> states = new AtomicReference<>(FenceStates.NONE);
 
   /**
    * Disks of lost nodes' guests, of those that have them all where a node can be refused; an entry
@@ -81,6 +84,7 @@ final class FencerRounds implements Rounds.Round {
   public Duration run() {
     Optional<ClusterInfo> info = node.cluster().info().filter(ClusterInfo::clustered);
     Map<NodeName, Map<LockName, String>> locks = info.map(this::locks).orElse(Map.of());
+    FenceStates devices = states();
     Duration next =
         node.fencer()
             .round(
@@ -91,14 +95,20 @@ final class FencerRounds implements Rounds.Round {
                     locks,
                     leasesCount.getAsBoolean(),
                     Map.copyOf(told),
-                    withStorages(locks),
+                    withStorages(devices.config(), locks),
+                    devices,
                     sites));
     node.fencer().release(inCeph);
     return next;
   }
 
+  FenceStates states() {
+    return Objects.requireNonNull(states.get());
+  }
+
   /** A storage that refuses a lost node frees its guests when they are all there. */
-  private FenceConfig withStorages(Map<NodeName, Map<LockName, String>> locks) {
+  private FenceConfig withStorages(
+      FenceConfig devices, Map<NodeName, Map<LockName, String>> locks) {
     FenceConfig all = devices;
     for (Map.Entry<NodeName, Map<ServiceId, Set<StorageAgent.Disk>>> lost : disks.entrySet()) {
       Map<ServiceId, Set<StorageAgent.Disk>> its = lost.getValue();
@@ -114,16 +124,26 @@ final class FencerRounds implements Rounds.Round {
     return all;
   }
 
-  /** Reads fence.cfg and the sites; beside the rounds, since a file access may take its time. */
-  Duration readDevices() {
-    FenceConfig fresh = new Reader(once).read(HaFiles.FENCE, node.files()::fence);
-    if (fresh != null && !fresh.equals(devices)) {
+  /**
+   * Reads fence.cfg, the checks and the sites; beside the rounds, since a file access may take its
+   * time.
+   *
+   * @param changed called when {@link #states} has changed
+   */
+  Duration readDevices(Runnable changed) {
+    FenceStates before = states();
+    FenceStates read = new Reader(once).read(HaFiles.FENCE, () -> FenceStates.read(node.files()));
+    if (read != null && !read.equals(states.getAndSet(read))) {
+      wake.run();
+      changed.run();
+    }
+    FenceConfig fresh = states().config();
+    if (!fresh.equals(before.config())) {
       fresh.problems().forEach(problem -> LOG.warn("ha/fence.cfg {}", problem));
       fresh
           .switches()
           .forEach((name, switches) -> LOG.info("fence devices of {}: {}", name, switches));
-      Set<NodeName> hadDevices = devices.switches().keySet();
-      devices = fresh;
+      Set<NodeName> hadDevices = before.config().switches().keySet();
       node.fencer().learn(fresh);
       hadDevices.stream()
           .filter(name -> !fresh.switches().containsKey(name))
@@ -177,6 +197,9 @@ final class FencerRounds implements Rounds.Round {
     Fencer.Told before = told.get(lost);
     Reach reach = before == null || before.reach() == Reach.UNKNOWN ? now : before.reach();
     long beganMs = node.monotonicMs().getAsLong();
+    if (before == null) {
+      rereadChecks(lost);
+    }
     Optional<LrmStatus> status =
         new Reader(once).read(HaFiles.lrmPath(lost), () -> node.files().lrmStatus(lost));
     if (status != null) {
@@ -189,6 +212,16 @@ final class FencerRounds implements Rounds.Round {
               reach,
               beganMs));
       readDisks(lost, status);
+    }
+  }
+
+  /** Beside Proxmox VE no event tells that another node has found a device to be lying. */
+  private void rereadChecks(NodeName lost) {
+    FenceStates known = states();
+    FenceStates fresh =
+        new Reader(once).read(HaFiles.FENCE, () -> known.reread(node.files(), lost));
+    if (fresh != null) {
+      states.compareAndSet(known, fresh);
     }
   }
 

@@ -7,8 +7,10 @@ import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.fencing.ledger.Moment;
 import org.quorate.ha.LockName;
+import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.fencing.driver.Agents;
 import org.quorate.ha.fencing.driver.Fencer;
+import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.Tree;
@@ -44,6 +46,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds fencerRounds;
   private final Rounds fenceReadiness;
   private final Rounds deviceReads;
+  private final Rounds deviceChecks;
+  private final Rounds powerOns;
   private final Rounds lossReads;
   private final Rounds storagePreparations;
   private final HealthRounds health;
@@ -73,6 +77,15 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     this.tree = tree;
     HaFiles files = Host.of(settings).files(tree);
     ClusterLocks locks = new ClusterLocks(lockStore, () -> monotonicMs() * 1_000_000);
+    FenceControl devices =
+        FenceControl.of(
+            files,
+            lockStore,
+            cluster::info,
+            agents::start,
+            settings.run(),
+            FenceControl.BETWEEN_READ_BACKS,
+            cluster::log);
     this.node =
         new Node(
             self,
@@ -84,6 +97,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 self,
                 settings.fencing(),
                 agents,
+                devices.queue(),
                 files,
                 HaNode::now,
                 this::wakeFencer,
@@ -127,7 +141,23 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     this.lossReads = new Rounds("losses", settings.period(), fencer::readLosses);
     this.storagePreparations =
         new Rounds("storage-fences", settings.period(), fencer::prepareStorages);
-    this.deviceReads = new Rounds("fence.cfg", settings.period(), fencer::readDevices);
+    this.deviceReads =
+        new Rounds("fence.cfg", settings.period(), () -> fencer.readDevices(this::wakeChecks));
+    this.deviceChecks =
+        new Rounds(
+            "fence-checks",
+            settings.period(),
+            new DeviceCheckRounds(
+                devices,
+                fencer::states,
+                () -> crm.status().masterNode(),
+                HaNode::now,
+                this::checked));
+    this.powerOns =
+        new Rounds(
+            "power-on",
+            settings.period(),
+            new PowerOnRounds(devices, fencer::states, cluster::log));
   }
 
   private Rounds lease(String name, Holder holder, LockName lock, Runnable wakeHolder) {
@@ -152,6 +182,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     return List.of(
         announcement,
         deviceReads,
+        deviceChecks,
+        powerOns,
         lossReads,
         storagePreparations,
         fenceReadiness,
@@ -177,6 +209,15 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     fencerRounds.wake();
   }
 
+  private void wakeChecks() {
+    deviceChecks.wake();
+  }
+
+  private void checked() {
+    deviceReads.wake();
+    wakeChecks();
+  }
+
   private void wakeCrm() {
     crmRounds.wake();
   }
@@ -194,6 +235,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     lrm.membership();
     lossReads.wake();
     fenceReadiness.wake();
+    wakeChecks();
+    powerOns.wake();
     wakeFencer();
     wakeCrm();
     wakeLrm();
@@ -201,7 +244,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
 
   @Override
   public void changed(String path) {
-    if (path.isEmpty() || path.equals(HaFiles.FENCE)) {
+    if (path.isEmpty() || path.equals(HaFiles.FENCE) || FenceCheckFiles.isPath(path)) {
       deviceReads.wake();
     }
     if (LedgerFile.isPath(path)) {

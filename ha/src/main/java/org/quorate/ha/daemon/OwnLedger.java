@@ -15,6 +15,7 @@ import org.quorate.fencing.ledger.Moment;
 import org.quorate.ha.fencing.driver.Agents;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
+import org.quorate.ha.files.OperatorOff;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -110,6 +111,7 @@ final class OwnLedger {
     if (!after.equals(file)) {
       files.write(after);
     }
+    new OperatorOff(files).clear(self);
   }
 
   /** Storages that were asked to, in this loss or one that others have closed already. */

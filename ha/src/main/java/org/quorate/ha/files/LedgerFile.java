@@ -12,6 +12,7 @@ import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.Ledger;
 import org.quorate.fencing.ledger.Moment;
 import org.quorate.fencing.ledger.Phase;
+import org.quorate.fencing.ledger.Proof;
 import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -37,7 +38,7 @@ public record LedgerFile(
   public record Entry(String kind, long wallMs, long sinceLossMs, String by, String detail) {}
 
   /**
-   * @param proof a label of {@link org.quorate.fencing.ledger.Proof}
+   * @param proof a label of {@link Proof}
    * @param locks digests of the HA manager's locks that the node held then: as long as they are the
    *     same, it has done nothing since
    */
@@ -80,6 +81,23 @@ public record LedgerFile(
     List<Entry> mine =
         entries(ledger.evidence()).stream().filter(entry -> !knownLoss(entry)).toList();
     return new LedgerFile(node, union(open, mine), first, history);
+  }
+
+  /** This file with one more entry that no ledger holds. */
+  public LedgerFile with(Evidence.Kind kind, long wallMs, String by, String detail) {
+    Entry entry = new Entry(kind.label(), wallMs, sinceFirstEntry(wallMs), by, detail);
+    return new LedgerFile(node, union(open, List.of(entry)), proven, history);
+  }
+
+  /** This file with a proof that no ledger holds, unless it has one for these locks. */
+  public LedgerFile proven(Proof proof, long wallMs, String by, Set<String> locks) {
+    Proven fresh = new Proven(proof.label(), wallMs, sinceFirstEntry(wallMs), by, locks);
+    boolean known = proven != null && proven.locks().containsAll(locks);
+    return known ? this : new LedgerFile(node, open, fresh, history);
+  }
+
+  private long sinceFirstEntry(long wallMs) {
+    return open.isEmpty() ? 0 : Math.max(0, wallMs - open.getFirst().wallMs());
   }
 
   private static Proven proven(

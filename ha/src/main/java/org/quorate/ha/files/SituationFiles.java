@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.forecast.Promise;
 import org.quorate.ha.order.OrderFile;
@@ -128,7 +127,7 @@ public final class SituationFiles {
         NodeName.of(name).ifPresent(node -> all.put(node, 1));
       }
     }
-    FenceConfig fence = files.fence();
+    FenceStates fence = FenceStates.read(files);
     SortedMap<NodeName, Situation.Member> members = new TreeMap<>();
     all.forEach(
         (node, count) ->
@@ -137,7 +136,7 @@ public final class SituationFiles {
                 new Situation.Member(
                     count,
                     live.online(node).orElseGet(() -> seemsOnline(node, status)),
-                    !fence.of(node).isEmpty(),
+                    fence.canFence(node),
                     live.load(node).map(NodeLoad::maxMemoryBytes).orElse(null))));
     return members;
   }

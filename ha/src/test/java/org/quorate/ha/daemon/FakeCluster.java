@@ -24,8 +24,11 @@ import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.AgentSaid;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.fencing.watchdog.Watchdog;
+import org.quorate.ha.fencing.device.DeviceQueue;
+import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.fencing.driver.Agents;
 import org.quorate.ha.fencing.driver.StorageAgent;
+import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.Tree;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.Guests;
@@ -237,7 +240,14 @@ final class FakeCluster implements AutoCloseable {
       @Override
       public AgentRunner.Running start(
           FenceSwitch device, FenceAction action, Duration timeout, Consumer<AgentResult> end) {
-        agentRuns.add(device.name() + " " + action);
+        if (rack != null) {
+          return rack.start(device, action, timeout, end);
+        }
+        if (device.isStorage()
+            || action != FenceAction.STATUS
+            || !alive.contains(Integer.parseInt(device.name().substring(3)))) {
+          agentRuns.add(device.name() + " " + action); // all but the checks of members' devices
+        }
         Thread.ofVirtual()
             .start(
                 () ->
@@ -263,6 +273,21 @@ final class FakeCluster implements AutoCloseable {
         refused.remove(name(self).value());
       }
     };
+  }
+
+  /** Other fence devices than the usual BMCs; set it before a node starts. */
+  volatile DeviceQueue.@Nullable Runner rack;
+
+  /** What an operator's commands on that node work with. */
+  FenceControl control(int id) {
+    return FenceControl.of(
+        new HaFiles(new Tree(etcPve, Duration.ofSeconds(5))),
+        locksOf(id),
+        () -> info(id),
+        agents(id)::start,
+        runs.resolve("operator" + id),
+        Duration.ZERO,
+        line -> {});
   }
 
   /** Nodes that the storage refuses. */
@@ -334,7 +359,11 @@ final class FakeCluster implements AutoCloseable {
 
       @Override
       public boolean create(String path) {
-        return changed(path, locks.putIfAbsent(path, fresh(id)) == null);
+        boolean taken;
+        synchronized (locks) {
+          taken = locks.putIfAbsent(path, fresh(id)) == null;
+        }
+        return changed(path, taken);
       }
 
       @Override

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.Tree;
@@ -38,7 +39,7 @@ class HaNodeTest {
     files = new HaFiles(new Tree(cluster.etcPve, Duration.ofSeconds(5)));
     write("ha/resources.cfg", "vm: 100\n\tstate started\n");
     write("nodes/node1/qemu-server/100.conf", "lock: backup\nmemory: 96\n");
-    StringBuilder devices = new StringBuilder();
+    StringBuilder devices = new StringBuilder("options delay=0\n");
     for (int id = 1; id <= 3; id++) {
       devices.append("device bmc%d fence_ipmilan ip=10.70.3.10%d\n".formatted(id, id));
       devices.append("connect bmc%d node=node%d\n".formatted(id, id));
@@ -64,6 +65,7 @@ class HaNodeTest {
     until("all nodes are known", () -> files.managerStatus().nodes().size() == 3);
     assertThat(cluster.watchdogs).contains(1);
 
+    until("bmc1 is verified", () -> FenceStates.read(files).canFence(NODE1));
     long cut = System.nanoTime();
     cluster.cutPower(1);
     until("vm:100 runs again", () -> cluster.running.containsKey(VM));
@@ -89,7 +91,7 @@ class HaNodeTest {
   @CsvSource({"ceph, 'rbd: disks\n\tpool vms\n'", "scsi, 'lvm: disks\n\tvgname vms\n\tshared 1\n'"})
   void aStorageThatRefusesTheNodeFreesItsGuestWithoutAFenceDevice(String how, String storage)
       throws Exception {
-    write("ha/fence.cfg", "");
+    write("ha/fence.cfg", "options delay=0\n");
     write("ceph.conf", "[global]\n");
     write("storage.cfg", storage);
     write("quorate.cfg", "ha: reservations=disks\n");
@@ -130,6 +132,7 @@ class HaNodeTest {
         "node3 is online",
         () -> files.managerStatus().node(FakeCluster.name(3)) == NodeState.ONLINE);
     write("nodes/node1/replicas", "100-0 node2 200\n100-1 node3 300\n");
+    until("bmc1 is verified", () -> FenceStates.read(files).canFence(NODE1));
     cluster.cutPower(1);
     until("vm:100 runs again", () -> cluster.running.containsKey(VM));
     assertThat(cluster.running).containsEntry(VM, 3);

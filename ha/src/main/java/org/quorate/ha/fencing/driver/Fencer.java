@@ -33,6 +33,8 @@ import org.quorate.fencing.ledger.Reach;
 import org.quorate.ha.LockName;
 import org.quorate.ha.fencing.FencingDuty;
 import org.quorate.ha.fencing.Loss;
+import org.quorate.ha.fencing.device.DeviceQueue;
+import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.watch.Cluster;
@@ -78,6 +80,8 @@ public final class Fencer implements AutoCloseable {
    * @param locks of lost nodes: the manager lock and their own agent locks, with their digests
    * @param leasesCount see {@link FencingDuty.Situation}
    * @param told of lost nodes, as read from the tree
+   * @param devices the configured switches, and the storages that can refuse a lost node
+   * @param states which switches are verified, and the delays
    * @param sites of the nodes
    */
   public record Reading(
@@ -88,6 +92,7 @@ public final class Fencer implements AutoCloseable {
       boolean leasesCount,
       Map<NodeName, Told> told,
       FenceConfig devices,
+      FenceStates states,
       Sites sites) {
     private static final Reading NOTHING =
         new Reading(
@@ -98,6 +103,7 @@ public final class Fencer implements AutoCloseable {
             false,
             Map.of(),
             FenceConfig.empty(),
+            FenceStates.NONE,
             Sites.NONE);
 
     private Reach reach(NodeName lost) {
@@ -118,6 +124,7 @@ public final class Fencer implements AutoCloseable {
   private final FencePolicy policy;
   private final LedgerMachine machine;
   private final Agents agents;
+  private final DeviceQueue queue;
   private final Releases releases;
   private final LedgerWriter writer;
   private final Supplier<Moment> clock;
@@ -162,6 +169,7 @@ public final class Fencer implements AutoCloseable {
       NodeName self,
       FencePolicy policy,
       Agents agents,
+      DeviceQueue queue,
       HaFiles files,
       Supplier<Moment> clock,
       Runnable wake,
@@ -170,6 +178,7 @@ public final class Fencer implements AutoCloseable {
     this.policy = policy;
     this.machine = new LedgerMachine(self, policy);
     this.agents = agents;
+    this.queue = queue;
     this.releases = new Releases(agents);
     this.writer = new LedgerWriter(files, self);
     this.clock = clock;
@@ -189,10 +198,12 @@ public final class Fencer implements AutoCloseable {
 
   /** Has agents ready for the devices of these nodes, of which one may have to be fenced soon. */
   public void expect(Set<NodeName> nodes) {
-    FenceConfig devices = read.devices();
+    FenceStates states = read.states();
     agents.expect(
         nodes.stream()
-            .flatMap(node -> devices.firstOf(node).stream())
+            .flatMap(
+                node ->
+                    states.config().firstOf(node).stream().filter(states.usable(node)::contains))
             .collect(Collectors.toUnmodifiableSet()));
   }
 
@@ -249,7 +260,7 @@ public final class Fencer implements AutoCloseable {
     for (NodeName node : List.copyOf(ledgers.keySet())) {
       boolean member = info.flatMap(i -> i.node(node)).map(n -> n.member()).orElse(false);
       boolean known = info.flatMap(i -> i.node(node)).isPresent();
-      step(node, devices(node, reading.devices()), now);
+      step(node, devices(node, reading), now);
       step(
           node,
           new LedgerInput.View(
@@ -257,7 +268,8 @@ public final class Fencer implements AutoCloseable {
               member,
               duty.toSwitchOff().contains(node),
               duty.needed().contains(node),
-              reading.reach(node)),
+              reading.reach(node),
+              reading.states().delayMs(node)),
           now);
       if (duty.byLease().contains(node)) {
         promised(node, reading.told().get(node), now);
@@ -328,8 +340,11 @@ public final class Fencer implements AutoCloseable {
         .forEach(node -> writer.closed(node.name(), List.of()));
   }
 
-  private static LedgerInput devices(NodeName node, FenceConfig devices) {
-    return new LedgerInput.Devices(devices.of(node).stream().map(one -> one.device(true)).toList());
+  private static LedgerInput devices(NodeName node, Reading reading) {
+    return new LedgerInput.Devices(
+        reading.devices().of(node).stream()
+            .map(one -> reading.states().device(node, one))
+            .toList());
   }
 
   private void step(NodeName node, LedgerInput input, Moment now) {
@@ -364,7 +379,7 @@ public final class Fencer implements AutoCloseable {
           writer.gather(ledger, read.digests(ledger.node()));
         }
       }
-      case STORAGE_FENCE, FENCE_FAILED, LEASE_EXPIRED, OPERATOR_CONFIRMED ->
+      case STORAGE_FENCE, FENCE_FAILED, LEASE_EXPIRED, OPERATOR_CONFIRMED, POWER_ON ->
           writer.open(ledger, read.digests(ledger.node()));
     }
   }
@@ -380,12 +395,14 @@ public final class Fencer implements AutoCloseable {
       if (device.isEmpty()) {
         answered(key, AgentSaid.UNKNOWN, "the device is gone from ha/fence.cfg");
       } else {
+        inbox.add(new Message(key.node(), new LedgerInput.AgentQueued(key.run())));
         running.put(
             key,
-            agents.start(
+            queue.start(
                 device.get(),
                 run.action(),
                 Duration.ofMillis(run.timeoutMs()),
+                () -> tell(key.node(), new LedgerInput.AgentStarted(key.run())),
                 result -> {
                   LOG.info(
                       "{}: {} asked for {}: {} after {} ms",
@@ -402,7 +419,11 @@ public final class Fencer implements AutoCloseable {
   }
 
   private void answered(RunKey key, AgentSaid said, String detail) {
-    inbox.add(new Message(key.node(), new LedgerInput.AgentAnswered(key.run(), said, detail)));
+    tell(key.node(), new LedgerInput.AgentAnswered(key.run(), said, detail));
+  }
+
+  private void tell(NodeName node, LedgerInput input) {
+    inbox.add(new Message(node, input));
     wake.run();
   }
 

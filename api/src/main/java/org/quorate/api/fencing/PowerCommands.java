@@ -1,0 +1,252 @@
+package org.quorate.api.fencing;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.fencing.agent.FenceConfig;
+import org.quorate.fencing.agent.FenceSwitch;
+import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.Evidence;
+import org.quorate.ha.fencing.device.DeviceChecker;
+import org.quorate.ha.fencing.device.FenceControl;
+import org.quorate.ha.fencing.device.NodePower;
+import org.quorate.ha.files.FenceStates;
+import org.quorate.ha.files.OperatorOff;
+import org.quorate.model.NodeName;
+
+/** The operator's commands that change a node's power or what is known of it. */
+final class PowerCommands {
+  /** The node gives up a drill so long after its watchdog should have fired. */
+  private static final Duration WATCHDOG_MARGIN = Duration.ofSeconds(15);
+
+  private final FenceControl control;
+  private final PowerOffRules rules;
+  private final FencingMethods.Watchdogs watchdogs;
+  private final Duration offTime;
+
+  PowerCommands(
+      FenceControl control,
+      PowerOffRules rules,
+      FencingMethods.Watchdogs watchdogs,
+      Duration offTime) {
+    this.control = control;
+    this.rules = rules;
+    this.watchdogs = watchdogs;
+    this.offTime = offTime;
+  }
+
+  /** Rounded to tenths. */
+  static double seconds(Duration time) {
+    return Math.round(time.toMillis() / 100.0) / 10.0;
+  }
+
+  /** Needs no quorum, which it may restore, and no verification: an outlet that is off has none. */
+  Map<String, Object> on(NodeName node) throws IOException, InterruptedException {
+    List<FenceSwitch> switches = SwitchReports.switches(control.files().fence(), node);
+    switchOn(node, switches, "cannot switch " + node + " on");
+    return answer(node, "on", switches);
+  }
+
+  private void switchOn(NodeName node, List<FenceSwitch> switches, String failure)
+      throws IOException, InterruptedException {
+    List<NodePower.Answer> answers = control.power().on(switches, () -> false);
+    if (!NodePower.allOn(answers)) {
+      throw ApiException.failed(
+          answers.stream()
+              .map(
+                  one ->
+                      "'%s' %s"
+                          .formatted(
+                              one.device().name(),
+                              one.result().said() == AgentSaid.ON
+                                  ? "is on"
+                                  : "failed: " + one.result().detail()))
+              .collect(Collectors.joining("; ", failure + ": ", "")));
+    }
+    if (control.membership().isAbsent(node)) {
+      control.ledger().add(node, Evidence.Kind.POWER_ON, NodePower.names(switches));
+      new OperatorOff(control.files()).clear(node);
+    }
+  }
+
+  Map<String, Object> off(NodeName node, Call call) throws IOException, InterruptedException {
+    return answer(node, "off", cut(node, call, "switch " + node + " off"));
+  }
+
+  Map<String, Object> cycle(NodeName node, Call call) throws IOException, InterruptedException {
+    return restore(node, cut(node, call, "power-cycle " + node));
+  }
+
+  private Map<String, Object> restore(NodeName node, NodePower.Off off)
+      throws IOException, InterruptedException {
+    Thread.sleep(offTime);
+    switchOn(node, off.switches(), node + " is off and could not be switched on again");
+    return answer(node, "on", off);
+  }
+
+  /** Tries one priority after the other, as fencing does. */
+  private NodePower.Off cut(NodeName node, Call call, String what)
+      throws IOException, InterruptedException {
+    admit(node, what, call.flag("force", false), ". Add --force to do it anyway");
+    List<String> failures = new ArrayList<>();
+    for (List<FenceSwitch> level : levels(control.files().fence(), node)) {
+      try {
+        requireVerified(node, level);
+        return control.power().off(node, level, call.user().toString());
+      } catch (IOException failed) {
+        failures.add(String.valueOf(failed.getMessage()));
+      }
+    }
+    throw ApiException.failed("cannot " + what + ": " + String.join("; ", failures));
+  }
+
+  private static List<List<FenceSwitch>> levels(FenceConfig config, NodeName node) {
+    return List.copyOf(
+        SwitchReports.switches(config, node).stream()
+            .collect(
+                Collectors.groupingBy(FenceSwitch::priority, TreeMap::new, Collectors.toList()))
+            .values());
+  }
+
+  /** Not even by force: an unverified switch may belong to another machine. */
+  private void requireVerified(NodeName node, List<FenceSwitch> level)
+      throws IOException, InterruptedException {
+    for (FenceStates.Checked known : FenceStates.read(control.files()).of(node)) {
+      if (level.contains(known.device())) {
+        FenceStates.Checked now =
+            control.membership().isMember(node)
+                ? control.checker().check(node, known.device()).record()
+                : known;
+        if (!now.check().verified()) {
+          throw new IOException(now.warning().orElseThrow());
+        }
+      }
+    }
+  }
+
+  private void admit(NodeName node, String what, boolean force, String remedy) throws IOException {
+    ClusterInfo info = quorate(what);
+    if (info.node().equals(node)) {
+      throw ApiException.failed(
+          "cannot " + what + " from that node itself: run the command on another node");
+    }
+    List<String> objections = force ? List.of() : rules.objections(info, node);
+    if (!objections.isEmpty()) {
+      throw ApiException.failed("cannot " + what + ": " + String.join("; ", objections) + remedy);
+    }
+  }
+
+  private ClusterInfo quorate(String what) {
+    return control
+        .membership()
+        .info()
+        .filter(ClusterInfo::quorate)
+        .orElseThrow(
+            () ->
+                ApiException.failed(
+                    "cannot " + what + ": this node has no quorum; see 'pvecm status'"));
+  }
+
+  Map<String, Object> confirm(NodeName node, Call call) throws IOException, InterruptedException {
+    String what = "confirm that " + node + " is off";
+    if (quorate(what).node(node).filter(one -> one.member() || one.online()).isPresent()) {
+      throw ApiException.failed("cannot " + what + ": it is a cluster member, so it is running");
+    }
+    control.power().confirm(node, call.user().toString());
+    return Map.of("node", node.value(), "confirmed", 1);
+  }
+
+  Map<String, Object> drill(NodeName node, Call call) throws IOException, InterruptedException {
+    String what = "drill " + node;
+    boolean watchdog = call.flag("watchdog", false);
+    Optional<String> device = call.optional("device");
+    if (watchdog && device.isPresent()) {
+      throw ApiException.parameter("device", "give either a device or 'watchdog'");
+    }
+    if (control.membership().isAbsent(node)) {
+      throw ApiException.failed("cannot " + what + ": it is offline");
+    }
+    admit(node, what, false, "");
+    FenceConfig config = control.files().fence();
+    if (watchdog
+        || (device.isEmpty() && config.of(node).isEmpty() && config.problems().isEmpty())) {
+      return drillWatchdog(node, call);
+    }
+    List<FenceSwitch> level =
+        levels(config, node).stream()
+            .filter(
+                all -> device.isEmpty() || all.stream().anyMatch(one -> isNamed(one, device.get())))
+            .findFirst()
+            .orElseThrow(
+                () -> ApiException.parameter("device", "it is no fence device of " + node));
+    for (FenceSwitch one : level) {
+      DeviceChecker.Outcome outcome = control.checker().check(node, one);
+      if (outcome.answer().said() != AgentSaid.ON) {
+        throw ApiException.failed(
+            "cannot %s: %s"
+                .formatted(what, outcome.record().warning().orElse(outcome.answer().detail())));
+      }
+    }
+    admit(node, what, false, ""); // slow devices leave time for a guest to start
+    if (!control.membership().isMember(node)) {
+      throw ApiException.failed("cannot " + what + ": it went offline");
+    }
+    return restore(node, control.power().off(node, level, call.user().toString()));
+  }
+
+  private static boolean isNamed(FenceSwitch one, String name) {
+    return one.deviceName().equals(name) || one.name().equals(name);
+  }
+
+  private Map<String, Object> drillWatchdog(NodeName node, Call call)
+      throws IOException, InterruptedException {
+    if (!(watchdogs.starve(node, call) instanceof Map<?, ?> armed
+        && armed.get("reset-within-ms") instanceof Number withinMs)) {
+      throw ApiException.failed(
+          node + " did not say when its watchdog fires: watch 'pvecm status'");
+    }
+    long beganNs = System.nanoTime();
+    Duration within = Duration.ofMillis(withinMs.longValue());
+    Duration detection = control.checker().detectionTime();
+    Duration limit =
+        within.plus(detection.compareTo(WATCHDOG_MARGIN) > 0 ? detection : WATCHDOG_MARGIN);
+    if (control.membership().staysMember(node, limit)) {
+      throw ApiException.failed(
+          "the watchdog %s did not reset %s within %d s: do not run HA guests there until another watchdog passes the drill"
+              .formatted(armed.get("watchdog"), node, limit.toSeconds()));
+    }
+    if (!control.membership().isAbsent(node)) {
+      throw ApiException.failed("this node lost quorum, so the result of the drill is unknown");
+    }
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("node", node.value());
+    answer.put("watchdog", String.valueOf(armed.get("watchdog")));
+    answer.put("timeout-seconds", seconds(within));
+    answer.put("left-seconds", seconds(Duration.ofNanos(System.nanoTime() - beganNs)));
+    return answer;
+  }
+
+  private static Map<String, Object> answer(NodeName node, String power, NodePower.Off off) {
+    Map<String, Object> answer = answer(node, power, off.switches());
+    answer.put("off-seconds", seconds(off.proof()));
+    off.left().ifPresent(left -> answer.put("left-seconds", seconds(left)));
+    return answer;
+  }
+
+  private static Map<String, Object> answer(NodeName node, String power, List<FenceSwitch> used) {
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("node", node.value());
+    answer.put("power", power);
+    answer.put("switches", used.stream().map(FenceSwitch::name).toList());
+    return answer;
+  }
+}

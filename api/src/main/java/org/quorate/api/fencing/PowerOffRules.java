@@ -1,0 +1,111 @@
+package org.quorate.api.fencing;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.quorate.api.overview.ClusterView;
+import org.quorate.api.overview.Published;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.situation.Votes;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** What speaks against cutting a node's power; "off", "cycle" and "drill" all ask here. */
+final class PowerOffRules {
+  /** More guests are only counted. */
+  private static final int NAMED_MAX = 8;
+
+  /** The states in which the HA manager runs a guest, or is about to. */
+  private static final Set<ServiceState> ACTIVE =
+      Set.of(
+          ServiceState.STARTED,
+          ServiceState.REQUEST_START,
+          ServiceState.REQUEST_START_BALANCE,
+          ServiceState.MIGRATE,
+          ServiceState.RELOCATE);
+
+  private final HaFiles files;
+  private final ClusterView cluster;
+
+  PowerOffRules(HaFiles files, ClusterView cluster) {
+    this.files = files;
+    this.cluster = cluster;
+  }
+
+  /** One sentence for each objection. */
+  List<String> objections(ClusterInfo info, NodeName node) throws IOException {
+    List<String> objections = new ArrayList<>(guests(info, node));
+    if (losesQuorum(info, node)) {
+      objections.add("the cluster would lose quorum");
+    }
+    return objections;
+  }
+
+  private List<String> guests(ClusterInfo info, NodeName node) throws IOException {
+    boolean online = info.node(node).filter(one -> one.member() && one.online()).isPresent();
+    boolean reports = online && cluster.published(node, Published.GUESTS).isPresent();
+    Set<String> running = new TreeSet<>();
+    Set<String> unknown = new TreeSet<>();
+    if (reports) {
+      new Published(cluster)
+          .guests(node)
+          .forEach(
+              (vmid, state) -> {
+                if (!"stopped".equals(state.get("status"))) {
+                  running.add(vmid);
+                }
+              });
+    }
+    for (Map.Entry<ServiceId, NodeName> home : files.homes().entrySet()) {
+      if (home.getValue().equals(node) && !(reports && home.getKey().type().equals("vm"))) {
+        unknown.add(home.getKey().name());
+      }
+    }
+    for (Map.Entry<ServiceId, ServiceRecord> service :
+        files.managerStatus().services().entrySet()) {
+      ServiceRecord record = service.getValue();
+      if (online
+          && ACTIVE.contains(record.state())
+          && (record.node().equals(node) || node.equals(record.target()))) {
+        running.add(service.getKey().name());
+      }
+    }
+    unknown.removeAll(running);
+    List<String> objections = new ArrayList<>();
+    if (!running.isEmpty()) {
+      objections.add("guests run there (" + names(running) + "): migrate or stop them");
+    }
+    if (!unknown.isEmpty()) {
+      objections.add("it does not report whether its guests run (" + names(unknown) + ")");
+    }
+    return objections;
+  }
+
+  private static String names(Set<String> vmids) {
+    return vmids.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+        + (vmids.size() > NAMED_MAX ? " and " + (vmids.size() - NAMED_MAX) + " more" : "");
+  }
+
+  private boolean losesQuorum(ClusterInfo info, NodeName node) throws IOException {
+    Votes votes = Votes.parse(files.tree().read("corosync.conf").orElse(""));
+    Map<NodeName, Integer> all = new TreeMap<>(votes.nodes());
+    info.nodes().forEach(one -> all.putIfAbsent(one.name(), 1));
+    Set<NodeName> members =
+        info.nodes().stream()
+            .filter(ClusterNode::member)
+            .map(ClusterNode::name)
+            .collect(Collectors.toSet());
+    Set<NodeName> left = new HashSet<>(members);
+    return left.remove(node) && !votes.rules().count(all, members, left).isQuorate();
+  }
+}

@@ -1,0 +1,238 @@
+package org.quorate.api.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.api.Verb;
+import org.quorate.api.overview.Published;
+import org.quorate.fencing.agent.AgentResult;
+import org.quorate.fencing.agent.FenceSwitch;
+import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.FenceAction;
+import org.quorate.ha.files.FenceStates;
+import org.quorate.ha.files.OperatorOff;
+import org.quorate.ha.locks.LockStore;
+import org.quorate.model.NodeName;
+
+/** An operator on node1 and the power of node2, which has a BMC and two outlets as the fallback. */
+class FencingMethodsTest extends HaStory {
+  private static final NodeName NODE2 = new NodeName("node2");
+  private static final String ROOT = "/cluster/ha/quorate/fencing";
+  private static final String OF_NODE2 = ROOT + "/node2/";
+  private static final Map<String, String> FORCE = Map.of("force", "1");
+  private static final String DEVICES =
+      """
+      device bmc fence_ipmilan ip=10.0.0.2 lanplus=1 cipher=17 password=CANARY
+      device pdu fence_apc ip=10.0.0.9
+      connect bmc node=node2
+      connect pdu:2 node=node2 plug=1
+      connect pdu:2 node=node2 plug=2
+      """;
+
+  private final Set<String> off = new HashSet<>();
+  private final Set<String> silent = new HashSet<>();
+  private final List<String> switched = new ArrayList<>();
+  private boolean bmcOfAnotherServer;
+  private String cipher = "17";
+
+  @BeforeEach
+  void threeNodes() throws IOException {
+    nodes = 3;
+    write("ha/fence.cfg", DEVICES);
+    write("corosync.conf", "totem {\n token: 10\n}\n");
+    published.put("node2 " + Published.GUESTS, "{}");
+    agents =
+        (device, action, timeout, end) -> {
+          end.accept(new AgentResult(act(device, action), "no reply", Duration.ZERO));
+          return () -> {};
+        };
+  }
+
+  private AgentSaid act(FenceSwitch device, FenceAction action) {
+    String name = device.name();
+    if (silent.contains(name) || !cipher.equals(device.options().getOrDefault("cipher", cipher))) {
+      return AgentSaid.UNKNOWN;
+    }
+    if (action != FenceAction.STATUS) {
+      switched.add(name + " " + action);
+      var unused = action == FenceAction.OFF ? off.add(name) : off.remove(name);
+      if ((off.contains("bmc") && !bmcOfAnotherServer)
+          || off.containsAll(Set.of("pdu/1", "pdu/2"))) {
+        offline.add("node2");
+      }
+    }
+    return off.contains(name) ? AgentSaid.OFF : AgentSaid.ON;
+  }
+
+  private @Nullable Object post(String command, Map<String, String> parameters) {
+    return call(Verb.POST, OF_NODE2 + command, parameters);
+  }
+
+  private static List<Object> column(@Nullable Object answer, String key) {
+    assertThat(answer).isInstanceOf(List.class);
+    return answer instanceof List<?> rows
+        ? rows.stream().map(one -> row(one).getOrDefault(key, "")).toList()
+        : List.of();
+  }
+
+  @Test
+  void aTestVerifiesTheSwitchesUntilOneIsChangedOrLies() throws IOException {
+    assertThat(column(call(Verb.GET, ROOT, Map.of()), "state"))
+        .containsExactly("none", "unverified", "unverified", "unverified", "none");
+    assertThat(column(post("test", Map.of()), "passed")).containsExactly(1, 1, 1);
+    write("ha/fence.cfg", DEVICES.replace("10.0.0.2", "10.0.0.3"));
+    assertThat(column(call(Verb.GET, ROOT, Map.of("node", "node2")), "usable"))
+        .containsExactly(0, 1, 1);
+
+    off.add("pdu/2");
+    assertThat(column(post("test", Map.of()), "state"))
+        .containsExactly("verified", "verified", "lying");
+    assertThat(column(call(Verb.GET, ROOT, Map.of("node", "node2")), "usable"))
+        .containsExactly(1, 0, 0);
+    String lie = "'pdu/2' of node2 reported 'off' while the node was online";
+    assertThat(audit.getLast()).contains(lie);
+    assertThat(call(Verb.GET, "/cluster/ha/status/current", Map.of())).asString().contains(lie);
+    assertThat(switched).isEmpty();
+    for (String name : resources.files().tree().list("ha/fence-checks")) {
+      assertThat(directory.resolve("ha/fence-checks/" + name)).content().doesNotContain("CANARY");
+    }
+  }
+
+  @Test
+  void anOnForAnAbsentNodeVerifiesNothingAndNotEvenForceSwitchesIt() throws IOException {
+    offline.add("node2");
+    assertThat(column(post("test", Map.of()), "passed")).containsExactly(0, 0, 0);
+    refused(Verb.POST, OF_NODE2 + "off", FORCE, "is not used until it has reported 'on'");
+    assertThat(switched).isEmpty();
+  }
+
+  @Test
+  void aTestNamesTheCipherThatWorks() throws IOException {
+    cipher = "3";
+    assertThat(column(post("test", Map.of()), "cipher")).containsExactly(3, "", "");
+    cipher = "17";
+    write("ha/fence.cfg", DEVICES.replace("cipher=17", "cipher=3"));
+    Object answer = post("test", Map.of());
+    assertThat(column(answer, "cipher")).containsExactly(17, "", "");
+    assertThat(column(answer, "passed")).containsExactly(0, 1, 1);
+  }
+
+  @Test
+  void aDisabledConnectionIsListedAndFailsTheTest() throws IOException {
+    write("ha/fence.cfg", DEVICES.replace("plug=2", "plug=2,3"));
+    assertThat(column(post("test", Map.of()), "state"))
+        .containsExactly("verified", "disabled", "disabled");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "cycle", "drill"})
+  void powerIsNotCutUnderGuestsOrAtTheCostOfQuorum(String command) throws IOException {
+    published.put("node2 " + Published.GUESTS, "{\"101\":{\"status\":\"running\"}}");
+    refused(Verb.POST, OF_NODE2 + command, Map.of(), "guests run there (101)");
+    published.clear();
+    resources.files().tree().directories("nodes/node2/qemu-server");
+    write("nodes/node2/qemu-server/101.conf", "memory: 96\n");
+    refused(
+        Verb.POST, OF_NODE2 + command, Map.of(), "does not report whether its guests run (101)");
+    published.put("node2 " + Published.GUESTS, "{\"101\":{\"status\":\"stopped\"}}");
+    offline.add("node3");
+    refused(Verb.POST, OF_NODE2 + command, Map.of(), "the cluster would lose quorum");
+    refused(Verb.POST, ROOT + "/node1/" + command, Map.of(), "run the command on another node");
+    refused(Verb.POST, ROOT + "/node9/" + command, Map.of(), "there is no node 'node9'");
+    quorate = false;
+    refused(Verb.POST, OF_NODE2 + command, Map.of(), "this node has no quorum");
+    assertThat(switched).isEmpty();
+  }
+
+  @Test
+  void aForcedOffIsProofAndLastsUntilOn() throws IOException {
+    published.put("node2 " + Published.GUESTS, "{\"101\":{\"status\":\"running\"}}");
+    locks.put("priv/lock/ha_agent_node2_lock", new LockStore.Owner(2, "held"));
+    assertThat(row(post("off", FORCE))).containsEntry("power", "off");
+    assertThat(resources.files().ledger(NODE2).proven().locks()).containsExactly("held");
+    assertThat(new OperatorOff(resources.files()).isSet(NODE2)).isTrue();
+    assertThat(audit).contains("root@pam fence off node2 {force=1}: OK");
+    assertThat(column(call(Verb.GET, OF_NODE2 + "status", Map.of()), "power"))
+        .containsExactly("off", "on", "on");
+
+    post("on", Map.of());
+    assertThat(switched).containsExactly("bmc OFF", "pdu/1 ON", "pdu/2 ON", "bmc ON");
+    assertThat(new OperatorOff(resources.files()).isSet(NODE2)).isFalse();
+  }
+
+  @Test
+  void aCycleFallsBackToBothOutlets() {
+    silent.add("bmc");
+    assertThat(row(post("cycle", Map.of()))).containsEntry("power", "on");
+    assertThat(switched).containsExactly("pdu/1 OFF", "pdu/2 OFF", "pdu/1 ON", "pdu/2 ON");
+  }
+
+  @Test
+  void aDrillFindsTheBmcOfAnotherServerAndOnlyADrillClearsIt() throws IOException {
+    bmcOfAnotherServer = true;
+    refused(Verb.POST, OF_NODE2 + "drill", Map.of(), "but node2 kept running");
+    assertThat(switched).containsExactly("bmc OFF", "bmc ON");
+    assertThat(resources.files().ledger(NODE2).proven()).isNull();
+    assertThat(new OperatorOff(resources.files()).isSet(NODE2)).isFalse();
+    assertThat(column(post("test", Map.of()), "state")).startsWith("ineffective");
+
+    bmcOfAnotherServer = false;
+    assertThat(row(post("drill", Map.of()))).containsKeys("off-seconds", "left-seconds");
+    assertThat(off).isEmpty();
+    assertThat(FenceStates.read(resources.files()).warnings(NODE2)).isEmpty();
+  }
+
+  @Test
+  void aDrillTakesTheNamedDevice() {
+    refused(Verb.POST, OF_NODE2 + "drill", Map.of("device", "other"), "");
+    assertThat(row(post("drill", Map.of("device", "pdu"))))
+        .containsEntry("switches", List.of("pdu/1", "pdu/2"));
+  }
+
+  @Test
+  void withoutADeviceTheWatchdogIsDrilled() throws IOException {
+    write("ha/fence.cfg", "");
+    watchdogs =
+        (node, call) -> {
+          offline.add(node.value());
+          return Map.of("watchdog", "softdog", "reset-within-ms", 10_000);
+        };
+    assertThat(row(post("drill", Map.of())))
+        .containsEntry("watchdog", "softdog")
+        .containsKey("left-seconds");
+  }
+
+  @Test
+  void onlyALostNodeCanBeConfirmed() throws IOException {
+    refused(Verb.POST, OF_NODE2 + "confirm", Map.of(), "it is a cluster member");
+    offline.add("node2");
+    quorate = false;
+    refused(Verb.POST, OF_NODE2 + "confirm", Map.of(), "no quorum");
+    assertThat(resources.files().ledger(NODE2).proven()).isNull();
+    quorate = true;
+    post("confirm", Map.of());
+    assertThat(resources.files().ledger(NODE2).proven().proof()).isEqualTo("operator");
+    assertThat(resources.files().ledger(NODE2).open().getLast().detail()).isEqualTo("root@pam");
+  }
+
+  @Test
+  void settingsApplyToTheClusterOrToOneNode() {
+    String options = "/cluster/ha/quorate/fence-options";
+    call(Verb.PUT, options, Map.of("power-on", "1"));
+    assertThat(call(Verb.PUT, options, Map.of("node", "node3", "delay", "9")))
+        .isEqualTo(Map.of("delay", "9", "power-on", 1));
+    refused(Verb.PUT, options, Map.of("delay", "999"), "");
+    assertThat(column(call(Verb.GET, ROOT, Map.of()), "delay")).containsExactly(4L, 4L, 4L, 4L, 9L);
+  }
+}

@@ -1,0 +1,102 @@
+package org.quorate.ha.fencing.device;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.quorate.fencing.agent.AgentResult;
+import org.quorate.fencing.agent.FenceSwitch;
+import org.quorate.fencing.ledger.DeviceCheck;
+import org.quorate.fencing.ledger.FenceAction;
+import org.quorate.ha.files.FenceCheckFiles;
+import org.quorate.ha.files.FenceStates;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.ProfileFiles;
+import org.quorate.model.NodeName;
+
+/** Asks a switch for its node's power, and records what that shows about the switch. */
+public final class DeviceChecker {
+  /** Corosync drops a dead node after 2.2 token time-outs: token and consensus. */
+  private static final int DETECTION_TOKENS = 3;
+
+  /** Until a new membership has reached this process. */
+  private static final Duration NOTIFICATION = Duration.ofSeconds(1);
+
+  /**
+   * What one check found.
+   *
+   * @param record the switch's record afterwards
+   */
+  public record Outcome(AgentResult answer, FenceStates.Checked record) {}
+
+  private final HaFiles files;
+  private final FenceCheckFiles records;
+  private final DeviceQueue queue;
+  private final Membership membership;
+  private final Consumer<String> log;
+
+  DeviceChecker(HaFiles files, DeviceQueue queue, Membership membership, Consumer<String> log) {
+    this.files = files;
+    this.records = new FenceCheckFiles(files);
+    this.queue = queue;
+    this.membership = membership;
+    this.log = log;
+  }
+
+  /**
+   * The answer is recorded only if the node was a member throughout. The check ends when the node
+   * is lost, so that it never delays fencing.
+   */
+  public Outcome check(NodeName node, FenceSwitch one) throws IOException, InterruptedException {
+    boolean member = membership.isMember(node);
+    AgentResult answer =
+        queue.run(one, FenceAction.STATUS, () -> member && !membership.isMember(node));
+    Optional<DeviceCheck.Result> result =
+        member && membership.isMember(node) ? judge(node, answer) : Optional.empty();
+    return new Outcome(
+        answer,
+        result.isPresent()
+            ? record(node, one, result.get(), answer.detail())
+            : new FenceStates.Checked(node, one, records.read(node, one)));
+  }
+
+  /**
+   * A node that has just lost its power is still a member for a few seconds, and its device is
+   * right. Many servers cannot reach their own BMC, so that failure says nothing.
+   */
+  private Optional<DeviceCheck.Result> judge(NodeName node, AgentResult answer)
+      throws IOException, InterruptedException {
+    return switch (answer.said()) {
+      case ON -> Optional.of(DeviceCheck.Result.ON);
+      case OFF ->
+          membership.staysMember(node, detectionTime())
+              ? Optional.of(DeviceCheck.Result.OFF)
+              : Optional.empty();
+      case UNKNOWN ->
+          node.value().equals(membership.self())
+              ? Optional.empty()
+              : Optional.of(DeviceCheck.Result.NO_ANSWER);
+    };
+  }
+
+  /** How long a node without power can stay a member. */
+  public Duration detectionTime() throws IOException {
+    return NOTIFICATION.plusMillis(DETECTION_TOKENS * new ProfileFiles(files).ring().tokenMs());
+  }
+
+  /** Writes the record, and a line in the cluster log when the verdict has changed. */
+  FenceStates.Checked record(
+      NodeName node, FenceSwitch one, DeviceCheck.Result result, String detail) throws IOException {
+    DeviceCheck before = records.read(node, one);
+    DeviceCheck after = before.after(result, System.currentTimeMillis(), membership.self(), detail);
+    records.write(node, one, after);
+    FenceStates.Checked checked = new FenceStates.Checked(node, one, after);
+    if (before.state() != after.state() || (before.failures() == 0) != (after.failures() == 0)) {
+      log.accept(
+          checked
+              .warning()
+              .orElse("fence device '%s' of %s is verified".formatted(one.name(), node)));
+    }
+    return checked;
+  }
+}

@@ -1,0 +1,151 @@
+package org.quorate.ha.fencing.device;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.ha.LockName;
+import org.quorate.ha.locks.ClusterLocks;
+import org.quorate.ha.locks.LockStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The lock of one BMC or PDU: a local file against this node's other processes, and a cluster lock
+ * against other nodes. For one thread at a time.
+ *
+ * <p>It only avoids refused logins; no proof rests on it. So it is taken from a holder that is lost
+ * or silent, and a device is used without it where it cannot be had, as without quorum.
+ */
+final class DeviceLock {
+  private static final Logger LOG = LoggerFactory.getLogger(DeviceLock.class);
+
+  /** How often a holder shows that it is alive. */
+  static final Duration REFRESH = Duration.ofSeconds(2);
+
+  /** Several missed refreshes: the holder's process has died. */
+  private static final Duration ABANDONED = REFRESH.multipliedBy(5);
+
+  private final LockStore store;
+  private final Membership membership;
+  private final Path file;
+  private final String path;
+
+  /** Holds the local lock; null while that is not held. */
+  private @Nullable FileChannel local;
+
+  /** Whether the cluster lock was taken and not yet released. */
+  private boolean inCluster;
+
+  DeviceLock(LockStore store, Membership membership, Path run, String controllerId) {
+    this.store = store;
+    this.membership = membership;
+    this.file = run.resolve("fence-device-" + controllerId + ".lock");
+    this.path = ClusterLocks.path(new LockName("fence-device-" + controllerId));
+  }
+
+  /** Returns when the device may be used, or the wait was cancelled. Release it either way. */
+  void acquire(BooleanSupplier cancelled) throws InterruptedException {
+    try {
+      acquireLocally(cancelled);
+    } catch (IOException failed) {
+      LOG.warn("cannot lock {}, going on without: {}", file, failed.getMessage());
+    }
+    try {
+      acquireInCluster(cancelled);
+    } catch (IOException failed) {
+      LOG.warn("cannot take {}, going on without: {}", path, failed.getMessage());
+    }
+  }
+
+  private void acquireLocally(BooleanSupplier cancelled) throws IOException, InterruptedException {
+    Files.createDirectories(file.toAbsolutePath().getParent());
+    FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    local = channel;
+    long deadline = System.nanoTime() + DeviceQueue.LOCAL_WAIT_MAX.toNanos();
+    while (!tryLock(channel) && !cancelled.getAsBoolean()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("another process of this node does not release it");
+      }
+      Thread.sleep(Membership.POLL);
+    }
+  }
+
+  private static boolean tryLock(FileChannel channel) throws IOException {
+    try {
+      return channel.tryLock() != null;
+    } catch (OverlappingFileLockException heldInThisProcess) {
+      return false;
+    }
+  }
+
+  private void acquireInCluster(BooleanSupplier cancelled)
+      throws IOException, InterruptedException {
+    LockStore.Owner seen = null;
+    long seenNs = 0;
+    while (!inCluster && !cancelled.getAsBoolean()) {
+      ClusterInfo info = membership.quorate().orElse(null);
+      if (info == null) {
+        return;
+      }
+      Optional<LockStore.Owner> holder = store.owner(path);
+      if (holder.isEmpty()) {
+        inCluster = store.create(path);
+      } else if (holder.get().nodeid() == info.nodeid()) {
+        store.refresh(path); // left by a process of this node that died
+        inCluster = true;
+      } else {
+        if (!holder.get().equals(seen)) {
+          seen = holder.get();
+          seenNs = System.nanoTime();
+        }
+        boolean abandoned = System.nanoTime() - seenNs > ABANDONED.toNanos();
+        if ((abandoned || isLost(info, holder.get()))
+            && store.breakLock(path, holder.get().digest())) {
+          continue;
+        }
+      }
+      if (!inCluster) {
+        Thread.sleep(Membership.POLL);
+      }
+    }
+  }
+
+  private static boolean isLost(ClusterInfo info, LockStore.Owner holder) {
+    return info.nodes().stream()
+        .noneMatch(node -> node.member() && node.nodeid() == holder.nodeid());
+  }
+
+  void refresh() {
+    try {
+      if (inCluster) {
+        store.refresh(path);
+      }
+    } catch (IOException failed) {
+      LOG.debug("cannot refresh {}: {}", path, failed.getMessage());
+    }
+  }
+
+  /** Does nothing where nothing is held. */
+  void release() {
+    try (FileChannel ignored = local) {
+      int self = membership.info().map(ClusterInfo::nodeid).orElse(-1);
+      if (inCluster && store.owner(path).filter(holder -> holder.nodeid() == self).isPresent()) {
+        store.remove(path);
+      }
+    } catch (IOException failed) {
+      LOG.debug("cannot release {}: {}", path, failed.getMessage());
+    } finally {
+      local = null;
+      inCluster = false;
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package org.quorate.ha.files;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.quorate.corosync.conf.ConfSettings;
+import org.quorate.fencing.agent.FenceConfig;
+import org.quorate.fencing.agent.FenceSwitch;
+import org.quorate.fencing.ledger.DeviceCheck;
+import org.quorate.fencing.ledger.FenceDevice;
+import org.quorate.model.NodeName;
+
+/**
+ * One reading of how the nodes can be fenced: their switches, the checks of each, and the delays.
+ *
+ * @param links the number of Corosync links of each node
+ */
+public record FenceStates(
+    FenceConfig config, Map<NodeName, List<Checked>> checks, Map<NodeName, Integer> links) {
+  public static final FenceStates NONE = new FenceStates(FenceConfig.empty(), Map.of(), Map.of());
+
+  /** corosync.conf(5): {@code ring0_addr} to {@code ring7_addr}. */
+  private static final int LINKS_MAX = 8;
+
+  /** A switch of a node and its record. */
+  public record Checked(NodeName node, FenceSwitch device, DeviceCheck check) {
+    /** What is wrong with it and what to do; empty when its last check passed. */
+    public Optional<String> warning() {
+      String subject = "fence device '%s' of %s ".formatted(device.name(), node);
+      String test = "run 'quorate fence test " + node + "'";
+      return switch (check.state()) {
+        case VERIFIED ->
+            check.failures() == 0
+                ? Optional.empty()
+                : Optional.of(
+                    "%sfailed its last check from %s (%s): repair it and %s"
+                        .formatted(subject, check.by(), check.detail(), test));
+        case UNVERIFIED ->
+            Optional.of(
+                "%sis not used until it has reported 'on' while the node is online (%s): %s"
+                    .formatted(
+                        subject,
+                        check.checkedMs() == 0 ? "not checked yet" : check.detail(),
+                        test));
+        case LYING ->
+            Optional.of(
+                "%sreported 'off' while the node was online, and is not used: check its address and plug in ha/fence.cfg and that the outlet is on, then %s"
+                    .formatted(subject, test));
+        case INEFFECTIVE ->
+            Optional.of(
+                "%swas switched off and the node kept running, so it is not used: correct ha/fence.cfg or the cabling, then run 'quorate fence drill %s'"
+                    .formatted(subject, node));
+      };
+    }
+  }
+
+  public FenceStates {
+    checks = Map.copyOf(checks);
+    links = Map.copyOf(links);
+  }
+
+  public static FenceStates read(HaFiles files) throws IOException {
+    FenceConfig config = files.fence();
+    Map<NodeName, List<Checked>> checks = new HashMap<>();
+    for (NodeName node : config.switches().keySet()) {
+      checks.put(node, read(files, config, node));
+    }
+    return new FenceStates(config, checks, links(files.tree().read("corosync.conf").orElse("")));
+  }
+
+  private static List<Checked> read(HaFiles files, FenceConfig config, NodeName node)
+      throws IOException {
+    List<Checked> all = new ArrayList<>();
+    for (FenceSwitch one : config.of(node)) {
+      all.add(new Checked(node, one, new FenceCheckFiles(files).read(node, one)));
+    }
+    return List.copyOf(all);
+  }
+
+  private static Map<NodeName, Integer> links(String corosyncConf) {
+    Map<NodeName, Integer> links = new HashMap<>();
+    for (ConfSettings node : ConfSettings.of(corosyncConf).section("nodelist").sections("node")) {
+      long count =
+          IntStream.range(0, LINKS_MAX)
+              .filter(i -> node.get("ring" + i + "_addr").isPresent())
+              .count();
+      node.get("name").flatMap(NodeName::of).ifPresent(name -> links.put(name, (int) count));
+    }
+    return links;
+  }
+
+  /** The same with the records of one node read again. */
+  public FenceStates reread(HaFiles files, NodeName node) throws IOException {
+    Map<NodeName, List<Checked>> fresh = new HashMap<>(checks);
+    fresh.put(node, read(files, config, node));
+    return new FenceStates(config, fresh, links);
+  }
+
+  public List<Checked> of(NodeName node) {
+    return checks.getOrDefault(node, List.of());
+  }
+
+  /** What the ledger needs of a switch; one that is not in this reading is unverified. */
+  public FenceDevice device(NodeName node, FenceSwitch one) {
+    return one.device(
+        of(node).stream().anyMatch(its -> its.device().equals(one) && its.check().verified()));
+  }
+
+  /** The switches that may be switched off, by {@link FenceDevice#usable}. */
+  public List<FenceSwitch> usable(NodeName node) {
+    List<FenceDevice> usable =
+        FenceDevice.usable(config.of(node).stream().map(one -> device(node, one)).toList());
+    return config.of(node).stream().filter(one -> usable.contains(device(node, one))).toList();
+  }
+
+  /** Whether a fence device can prove this node off. */
+  public boolean canFence(NodeName node) {
+    return !usable(node).isEmpty();
+  }
+
+  /** From the loss of the node's membership until it is fenced. */
+  public long delayMs(NodeName node) {
+    return config.optionsOf(node).delayMs(links.getOrDefault(node, 0));
+  }
+
+  /** One sentence for each switch of the node that needs attention. */
+  public List<String> warnings(NodeName node) {
+    return of(node).stream().flatMap(one -> one.warning().stream()).toList();
+  }
+}
