@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,6 +69,9 @@ public final class Standstills {
   /** When each guest was last resumed, until it is seen running or has ended. */
   private final Map<VmId, Long> resumedNanos = new ConcurrentHashMap<>();
 
+  /** The guests that had a QEMU at the last {@link #poll}. */
+  private Set<VmId> ran = Set.of();
+
   Standstills(Workplace at) {
     this.at = at;
   }
@@ -118,7 +122,9 @@ public final class Standstills {
     for (Thread thread : threads) {
       thread.join();
     }
-    return !before.equals(seen);
+    Set<VmId> ranBefore = ran;
+    ran = Set.copyOf(running.keySet());
+    return !before.equals(seen) || !ranBefore.equals(ran);
   }
 
   private void poll(VmId vmid, QemuProcess process, Listener listener) {

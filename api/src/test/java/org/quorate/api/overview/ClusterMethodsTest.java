@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,11 @@ class ClusterMethodsTest {
     published.put(
         "n2/quorate-guests-waiting",
         "{\"101\":{\"status\":\"stopped\",\"status-reason\":\"waiting\"}}");
-    List<Map<String, Object>> rows = new Resources(new FakeCluster(), etcPve).guestRows();
+    List<Map<String, Object>> rows =
+        new Resources(new FakeCluster(), etcPve)
+            .guestRows().stream()
+                .sorted(Comparator.comparing(row -> String.valueOf(row.get("id"))))
+                .toList();
     assertThat(rows.get(0))
         .containsEntry("status", "running")
         .containsEntry("qmpstatus", "io-error")
