@@ -1,6 +1,7 @@
 package org.quorate.bench;
 
 import org.quorate.bench.failover.FailoverBench;
+import org.quorate.bench.failover.Scenario;
 import org.quorate.bench.failover.Setting;
 import org.quorate.lab.plan.LabPaths;
 import picocli.CommandLine.Command;
@@ -9,11 +10,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "failover",
     description =
-        "From a node's power cut to its guest's restart on another one, phase by phase, in a lab of"
+        "From a node's failure to its guest's restart on another one, phase by phase, in a lab of"
             + " three nodes with fence devices.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./bench failover --runs 20",
+      "  ./bench failover --runs 20 --fault power",
+      "  ./bench failover --fault power-bmc-only",
       "  ./bench failover --runs 20 --token 500",
       "  ./bench failover --without-devices",
       "  ./bench failover --runs 1 --timeline   what happens when?"
@@ -23,10 +26,20 @@ final class FailoverCommand extends BenchCommand {
       names = "--runs",
       paramLabel = "N",
       defaultValue = "5",
-      description = "How often power is cut (default: ${DEFAULT-VALUE}).")
+      description = "How many failovers (default: ${DEFAULT-VALUE}).")
   int runs;
 
-  @Option(names = "--timeline", description = "Print the timeline of each cut, too.")
+  @Option(
+      names = "--fault",
+      paramLabel = "FAULT",
+      description = {
+        "crash (default): the host hangs, and its BMC proves it off.",
+        "power: host and BMC lose power, and the PDUs prove it off.",
+        "power-bmc-only: the same without PDUs, so the lease has to expire."
+      })
+  Scenario scenario = Scenario.CRASH;
+
+  @Option(names = "--timeline", description = "Print the timeline of each failover, too.")
   boolean timeline;
 
   @Option(
@@ -42,7 +55,7 @@ final class FailoverCommand extends BenchCommand {
 
   @Override
   public Integer call() throws Exception {
-    Setting setting = new Setting(token, !withoutDevices);
+    Setting setting = new Setting(token, !withoutDevices, scenario);
     new FailoverBench(LabPaths.fromProperties().home(), Math.max(1, runs), timeline, setting, out)
         .run();
     return 0;

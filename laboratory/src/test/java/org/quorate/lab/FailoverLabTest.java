@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.cluster.Members;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.demo.Demo;
+import org.quorate.lab.demo.HostFault;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.ProcessId;
@@ -38,7 +39,7 @@ class FailoverLabTest {
   @Test
   void aGuestSurvivesThePowerCutOfItsNode() throws IOException {
     List<Optional<ProcessId>> before = LAB.hosts();
-    new Demo(PLAN, LAB.paths, LAB.progress).run();
+    new Demo(PLAN, LAB.paths, LAB.progress).run(HostFault.POWER_CUT);
     assertThat(before.getFirst().orElseThrow().alive()).as("node1 kept running").isFalse();
     assertThat(GUEST.host().orElseThrow()).isNotEqualTo(LAB.node("node1"));
   }

@@ -9,6 +9,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.quorate.lab.cluster.FenceDevices;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
@@ -52,6 +53,7 @@ final class FormedCluster {
       }
     }
     new BringUp(paths, progress).up(Optional.of(plan.size()), false);
+    new FenceDevices(plan, paths).awaitVerified();
   }
 
   /** As a power cut does. */

@@ -45,17 +45,29 @@ final class LabFaults {
     return lab.plan.nodes().stream().filter(other -> !other.equals(node)).toList();
   }
 
-  /** Cuts the power of a running node, and waits until the others have lost it. */
+  /** Switches a running node off, but not its BMC, and waits until the others have lost it. */
   void powerOff(LabNode node) {
     cutPower(node);
     awaitLossOf(node);
   }
 
-  /** Cuts the power of a running node; it does not wait for the others to notice. */
+  /** Switches a running node off, but not its BMC; it does not wait for the others to notice. */
   void cutPower(LabNode node) {
     assertThat(lab.shell.on(node)).as("%s is on before the power cut", node.name()).isTrue();
     var unused = new SupervisorClient(lab.paths).power(Operation.OFF, node);
     assertThat(lab.shell.on(node)).as("%s is on after the power cut", node.name()).isFalse();
+  }
+
+  /** Lets a node hang with its power on, and waits until the others have lost it. */
+  void crash(LabNode node) {
+    var unused = new SupervisorClient(lab.paths).power(Operation.CRASH, node);
+    awaitLossOf(node);
+  }
+
+  /** Takes the power of a node and its BMC, and waits until the others have lost it. */
+  void unplug(LabNode node) {
+    var unused = new SupervisorClient(lab.paths).power(Operation.UNPLUG, node);
+    awaitLossOf(node);
   }
 
   /** Powers a node on; it does not wait for the boot. */

@@ -11,9 +11,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.bench.clusterfs.Machine;
 import org.quorate.lab.Progress;
+import org.quorate.lab.cluster.FenceDevices;
 import org.quorate.lab.cluster.NodeShell;
+import org.quorate.lab.demo.Failover;
 import org.quorate.lab.demo.HeartbeatGuest;
-import org.quorate.lab.demo.PowerCut;
 import org.quorate.lab.demo.Recovery;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
@@ -22,7 +23,7 @@ import org.quorate.lab.process.Waiting;
 import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 
-/** Cuts the power of whichever node runs the guest, again and again, in a lab of its own. */
+/** Lets whichever node runs the guest fail, again and again, in a lab of its own. */
 public final class FailoverBench {
   private static final int NODES = 3;
 
@@ -37,7 +38,7 @@ public final class FailoverBench {
 
   /**
    * @param home the repository's root
-   * @param timelines whether each cut's own is printed
+   * @param timelines whether each failover's own is printed
    */
   public FailoverBench(Path home, int runs, boolean timelines, Setting setting, PrintStream out) {
     this.setting = setting;
@@ -61,10 +62,9 @@ public final class FailoverBench {
         setToken(plan, setting.tokenMs());
       }
       if (!setting.fenceDevices()) {
-        var removed =
-            new NodeShell(paths)
-                .command(plan.nodes().getFirst(), "rm", "/etc/pve/ha/fence.cfg")
-                .check();
+        new FenceDevices(plan, paths).removeAll();
+      } else if (setting.scenario() == Scenario.POWER_BMC_ONLY) {
+        new FenceDevices(plan, paths).removePdus();
       }
       measure(plan, all);
     } finally {
@@ -111,21 +111,22 @@ public final class FailoverBench {
 
   private void measure(LabPlan plan, List<Phases> all) throws IOException {
     HeartbeatGuest guest = new HeartbeatGuest(plan, paths);
-    PowerCut power = new PowerCut(plan, paths, new Progress(out));
+    Failover failover = new Failover(plan, paths, new Progress(out));
     LabNode host = plan.nodes().getFirst();
     guest.create(host);
     guest.makeHighlyAvailable(host);
     String boot = guest.firstBeat(host);
     for (int run = 1; run <= runs; run++) {
+      new FenceDevices(plan, paths).awaitVerified();
       Waiting.pause(CALM);
-      Recovery recovery = power.of(host, guest, boot);
+      Recovery recovery = failover.of(setting.scenario().fault, host, guest, boot);
       Phases phases = Phases.of(recovery);
       all.add(phases);
       say("%3d  %s", run, phases);
       if (timelines) {
         recovery.timeline().forEach(line -> say("%s", line));
       }
-      power.rejoin(host);
+      failover.rejoin(host);
       host = recovery.host();
       boot = guest.firstBeat(host);
     }

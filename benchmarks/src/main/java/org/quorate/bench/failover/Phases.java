@@ -9,7 +9,7 @@ import org.quorate.lab.demo.Recovery;
 /**
  * What one guest's absence consisted of, in milliseconds.
  *
- * @param membershipMs from the cut until a survivor knew that the node was gone: Corosync's part
+ * @param membershipMs from the fault until a survivor knew that the node was gone: Corosync's part
  * @param proofMs until the fence device had said that it is off, or its lease was over
  * @param startMs until the new QEMU was there
  * @param bootMs until the guest had written to its disk: its own part
@@ -49,7 +49,7 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
     lines.add(
         String.format(
             Locale.ROOT,
-            "%-24s %8s %8s %8s   aim (%d power cuts, seconds)",
+            "%-24s %8s %8s %8s   aim (%d failovers, seconds)",
             "",
             "median",
             "fastest",

@@ -1,23 +1,30 @@
 package org.quorate.bench.failover;
 
 /**
- * How the cluster is set up whose nodes lose their power.
+ * How the cluster is set up whose nodes fail, and how they do.
  *
  * @param tokenMs Corosync's token, without a coefficient; 0 for what a new cluster has
  * @param fenceDevices without them a lost node's lease is waited for
  */
-public record Setting(int tokenMs, boolean fenceDevices) {
+public record Setting(int tokenMs, boolean fenceDevices, Scenario scenario) {
+  private boolean byLease() {
+    return !fenceDevices || scenario == Scenario.POWER_BMC_ONLY;
+  }
+
   String membershipAim() {
     return tokenMs == 0 ? "Corosync's: 2.46 s" : "Corosync's";
   }
 
   String proofAim() {
-    return fenceDevices ? "0.35 s" : "its lease";
+    return byLease() ? "its lease" : scenario == Scenario.CRASH ? "0.35 s" : "";
   }
 
   String restartAim() {
-    if (!fenceDevices) {
+    if (byLease()) {
       return "25 s";
+    }
+    if (scenario != Scenario.CRASH) {
+      return "";
     }
     return switch (tokenMs) {
       case 0 -> "3.0 s, at most 4.0 s";

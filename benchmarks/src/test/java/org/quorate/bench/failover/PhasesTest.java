@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PhasesTest {
-  private static final Setting USUAL = new Setting(0, true);
+  private static final Setting USUAL = new Setting(0, true, Scenario.CRASH);
 
   private static Phases ofSeconds(double membership, double proof, double start, double boot) {
     return new Phases(
@@ -21,7 +21,7 @@ class PhasesTest {
     List<String> table =
         Phases.table(List.of(ofSeconds(2.4, 1, 0.5, 3), ofSeconds(2.6, 2, 0.7, 4)), USUAL);
     assertThat(table).hasSize(6);
-    assertThat(table.get(0)).contains("2 power cuts");
+    assertThat(table.get(0)).contains("2 failovers");
     assertThat(table.get(1)).matches("membership changed +2.50 +2.40 +2.60 .*");
     assertThat(table.get(4)).matches("restart called, in all +4.60 +3.90 +5.30 .*");
     assertThat(table.get(5)).matches("guest alive, in all +8.10 +6.90 +9.30");

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -91,7 +92,7 @@ final class FakeCluster implements AutoCloseable {
             locksOf(id),
             guests(id),
             (sid, probe, limit) -> answersProbe(sid),
-            agents(id),
+            realAgents == null ? agents(id) : realAgents.get(),
             keeper,
             guard,
             (guest, probe) -> answering.contains(guest),
@@ -165,6 +166,9 @@ final class FakeCluster implements AutoCloseable {
     }
     return daemon;
   }
+
+  /** Replaces the played switches of daemons that are started afterwards. */
+  @Nullable Supplier<Agents> realAgents;
 
   /** For daemons that are started afterwards. */
   Duration shutdownMax = Duration.ofSeconds(10);

@@ -12,24 +12,27 @@ import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.power.PowerSwitch;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.setup.Programs;
 import org.quorate.lab.supervisor.Events;
 
-/** Keeps an {@code ipmi_sim} running for every node. */
+/** Keeps an {@code ipmi_sim} running for every node that has mains power. */
 public final class Bmcs {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration END_LIMIT = Duration.ofSeconds(15);
 
   private final LabPlan plan;
   private final LabPaths paths;
+  private final PowerSwitch power;
   private final Map<LabNode, Process> running = new ConcurrentHashMap<>();
 
   /** The BMCs of {@code plan}'s nodes. */
-  public Bmcs(LabPlan plan, LabPaths paths) {
+  public Bmcs(LabPlan plan, LabPaths paths, PowerSwitch power) {
     this.plan = plan;
+    this.power = power;
     this.paths = paths;
   }
 
@@ -52,7 +55,7 @@ public final class Bmcs {
   /** Whether the BMC of {@code node} runs. */
   public boolean running(LabNode node) {
     Process process = running.get(node);
-    return process != null && process.isAlive();
+    return process != null && process.isAlive() && power.hasMains(node);
   }
 
   /** Starts them, and again each that ends, for ever. */
@@ -61,7 +64,12 @@ public final class Bmcs {
     beIndependent();
     while (true) {
       for (LabNode node : plan.nodes()) {
-        if (!running(node)) {
+        Process process = running.get(node);
+        if (!power.hasMains(node)) {
+          if (process != null) {
+            process.destroyForcibly(); // its address is gone already; this ends its sessions
+          }
+        } else if (process == null || !process.isAlive()) {
           running.put(node, start(node, password));
           Events.say(node.name() + ": BMC at " + node.bmcAddress());
         }

@@ -73,7 +73,7 @@ public final class Chassis {
 
   private String get(LabNode node, ChassisRequest request) {
     return request.words().stream()
-        .map(name -> name + ":" + (name.equals("power") && power.running(node).isPresent() ? 1 : 0))
+        .map(name -> name + ":" + (name.equals("power") && power.isOn(node) ? 1 : 0))
         .collect(Collectors.joining("\n", "", "\n"));
   }
 

@@ -70,6 +70,7 @@ public final class Formation {
     waitForDaemons();
     if (!formed()) {
       progress.step("storage 'shared' and fence devices", () -> configure(first));
+      progress.step("BMCs and PDUs are verified", new FenceDevices(plan, paths)::awaitVerified);
     }
   }
 
@@ -212,28 +213,11 @@ public final class Formation {
         \tcontent images,iso,snippets
         \tshared 1
         """);
-    var unused = shell.command(first, "mkdir", "-p", "/etc/pve/priv/fence", "/etc/pve/ha").check();
-    write(first, "/etc/pve/priv/fence/bmc", Files.readString(paths.bmcPasswordFile()));
-    write(first, "/etc/pve/ha/fence.cfg", fenceDevices());
+    new FenceDevices(plan, paths).configure();
     Files.writeString(paths.node(first).resolve("formed"), "");
   }
 
   private void write(LabNode node, String file, String text) {
     var unused = shell.command(node, "tee", file).reading(text).check();
-  }
-
-  private String fenceDevices() {
-    StringBuilder text =
-        new StringBuilder("# The lab's BMCs; they cut power at once and tell the truth.\n");
-    for (LabNode node : plan.nodes()) {
-      String device = "bmc" + node.index();
-      text.append(
-          """
-          device %s fence_ipmilan ip="%s" username="admin" password_file="fence/bmc" lanplus="1" cipher="3" power_wait="0"
-          connect %s node=%s
-          """
-              .formatted(device, node.bmcAddress(), device, node.name()));
-    }
-    return text.toString();
   }
 }

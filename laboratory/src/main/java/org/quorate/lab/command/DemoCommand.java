@@ -2,22 +2,27 @@ package org.quorate.lab.command;
 
 import java.util.Optional;
 import org.quorate.lab.demo.Demo;
+import org.quorate.lab.demo.HostFault;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.setup.BringUp;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
     name = "demo",
     description =
-        "Cut the power of a node that runs a guest, and measure how the guest comes back on"
-            + " another. Brings the lab up if needed.",
-    footerHeading = "%nExample:%n",
-    footer = "  ./lab demo")
+        "Cut the power of a node that runs a guest, and measure the failover. The node's BMC loses"
+            + " power too, so the PDUs prove that the node is off. Brings the lab up if needed.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  ./lab demo", "  ./lab demo --crash"})
 final class DemoCommand extends LabCommand {
+  @Option(names = "--crash", description = "Crash the node instead; its BMC proves that it is off.")
+  boolean crash;
+
   @Override
   public Integer call() throws Exception {
     LabPlan plan = new BringUp(paths, progress()).up(Optional.empty(), false);
-    new Demo(plan, paths, progress()).run();
+    new Demo(plan, paths, progress()).run(crash ? HostFault.CRASH : HostFault.POWER_CUT);
     return 0;
   }
 }

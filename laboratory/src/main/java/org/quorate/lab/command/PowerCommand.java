@@ -8,14 +8,23 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "power",
-    description = "Switch a node off (as sudden as pulling the plug), on, or off and on (cycle).",
+    description = {
+      "Switch a node's power, or let the node fail. It stops at once, without a shutdown.",
+      "  off     the host is switched off; its BMC keeps running and reports 'off'",
+      "  crash   the host hangs; its BMC keeps running and reports 'on'",
+      "  unplug  the host and its BMC lose power; its PDU outlets stay on",
+      "  on      plugs the node in, switches its outlets on, and boots it",
+      "  cycle   off, then on"
+    },
     footerHeading = "%nExamples:%n",
-    footer = {"  ./lab power node1 off", "  ./lab power node1 on"})
+    footer = {"  ./lab power node1 off", "  ./lab power node1 unplug", "  ./lab power node1 on"})
 final class PowerCommand extends LabCommand {
   /** What can be done to a node's power. */
   enum Action {
     on(Operation.ON),
     off(Operation.OFF),
+    crash(Operation.CRASH),
+    unplug(Operation.UNPLUG),
     cycle(Operation.CYCLE);
 
     private final Operation operation;
@@ -28,7 +37,7 @@ final class PowerCommand extends LabCommand {
   @Parameters(index = "0", paramLabel = "NODE", description = "For example node1.")
   String node = "";
 
-  @Parameters(index = "1", paramLabel = "off|on|cycle", description = "What to do.")
+  @Parameters(index = "1", paramLabel = "off|crash|unplug|on|cycle", description = "What to do.")
   Action action = Action.on;
 
   @Override

@@ -1,18 +1,21 @@
 package org.quorate.lab.command;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.quorate.lab.cluster.Formation;
 import org.quorate.lab.cluster.Members;
 import org.quorate.lab.network.Cut;
 import org.quorate.lab.network.Cuts;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.plan.Pdu;
 import org.quorate.lab.supervisor.Reply.NodeStatus;
 import picocli.CommandLine.Command;
 
 @Command(
     name = "status",
-    description = "Show how every node stands: power, BMC, watchdog, cluster.",
+    description = "Show how every node stands: power, BMC, PDU outlets, watchdog, cluster.",
     footerHeading = "%nExample:%n",
     footer = "  ./lab status")
 final class StatusCommand extends LabCommand {
@@ -21,7 +24,8 @@ final class StatusCommand extends LabCommand {
     LabPlan plan = plan();
     List<NodeStatus> nodes = supervisor().status().nodes();
     out.printf(
-        "%-7s %-6s %-13s %-9s %-8s %s%n", "node", "power", "BMC", "watchdog", "quorate", "sees");
+        "%-7s %-8s %-13s %-8s %-9s %-8s %s%n",
+        "node", "power", "BMC", "outlets", "watchdog", "quorate", "sees");
     for (NodeStatus status : nodes) {
       LabNode node = plan.node(status.name());
       Members members =
@@ -29,10 +33,13 @@ final class StatusCommand extends LabCommand {
               ? new Formation(plan, paths, progress()).members(node)
               : new Members(false, java.util.Set.of());
       out.printf(
-          "%-7s %-6s %-13s %-9s %-8s %s%n",
+          "%-7s %-8s %-13s %-8s %-9s %-8s %s%n",
           status.name(),
-          status.on() ? "on" : "off",
+          status.on() ? "on" : status.crashed() ? "crashed" : "off",
           status.bmc() ? node.bmcAddress() : "dead",
+          Arrays.stream(Pdu.values())
+              .map(pdu -> status.outletsOn().contains(pdu) ? "on" : "off")
+              .collect(Collectors.joining("/")),
           status.watchdogArmed() ? "armed" : "-",
           status.on() ? (members.quorate() ? "yes" : "no") : "-",
           members.online().stream().sorted().toList());

@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.lab.LabFailure;
 import org.quorate.lab.Progress;
+import org.quorate.lab.cluster.FenceDevices;
 import org.quorate.lab.cluster.Formation;
 import org.quorate.lab.heartbeat.BootBeats;
 import org.quorate.lab.heartbeat.DiskRecord;
@@ -21,12 +22,9 @@ import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.supervisor.SupervisorClient;
 
-/** A guest survives the power cut of its node, with measured seconds. */
+/** A guest survives the failure of its node, with measured seconds. */
 public final class Demo {
   private static final Pattern VIOLATIONS = Pattern.compile("violations=(\\d+)");
-
-  private static final double STARTED_TARGET_S = 6;
-  private static final double ALIVE_TARGET_S = 12;
 
   private static final Duration CALM = Duration.ofSeconds(3);
   private static final Duration CONSOLE_LIMIT = Duration.ofSeconds(10);
@@ -36,7 +34,7 @@ public final class Demo {
   private final Progress progress;
   private final SupervisorClient supervisor;
   private final HeartbeatGuest guest;
-  private final PowerCut power;
+  private final Failover failover;
 
   /** The demonstration on the lab of {@code plan}, which is up. */
   public Demo(LabPlan plan, LabPaths paths, Progress progress) {
@@ -45,11 +43,11 @@ public final class Demo {
     this.progress = progress;
     this.supervisor = new SupervisorClient(paths);
     this.guest = new HeartbeatGuest(plan, paths);
-    this.power = new PowerCut(plan, paths, progress);
+    this.failover = new Failover(plan, paths, progress);
   }
 
   /** Runs it; a {@link LabFailure} when a step fails or the guest reports a foreign write. */
-  public void run() throws IOException {
+  public void run(HostFault fault) throws IOException {
     if (plan.size() < LabPlan.NODES_DEFAULT) {
       throw new LabFailure(
           "The demo needs 3 nodes, so that two survive and keep quorum: './lab up --nodes 3"
@@ -57,6 +55,7 @@ public final class Demo {
     }
     new Cuts(paths.cutsFile()).heal(Optional.empty());
     new Formation(plan, paths, progress).waitForDaemons();
+    new FenceDevices(plan, paths).awaitVerified();
     LabNode victim = plan.nodes().getFirst();
     progress.step("removing what an earlier demo left", guest::remove);
     progress.step(
@@ -68,19 +67,23 @@ public final class Demo {
     String boot =
         progress.step("guest boots and writes its heartbeat", () -> guest.firstBeat(victim));
     Waiting.pause(CALM);
-    LabNode host = cutAndWatch(victim, boot);
-    progress.step(victim.name() + " gets power again and rejoins", () -> power.rejoin(victim));
+    LabNode host = failAndWatch(fault, victim, boot);
+    progress.step(victim.name() + " is powered on and rejoins", () -> failover.rejoin(victim));
     report(host);
   }
 
-  private LabNode cutAndWatch(LabNode victim, String boot) throws IOException {
+  private LabNode failAndWatch(HostFault fault, LabNode victim, String boot) throws IOException {
     progress.say("");
-    progress.say("  Power of %s cut. Seconds since then:".formatted(victim.name()));
-    Recovery recovery = power.of(victim, guest, boot);
+    progress.say("  " + fault.describe(victim.name()) + " Seconds since then:");
+    Recovery recovery = failover.of(fault, victim, guest, boot);
     recovery.timeline().forEach(progress::say);
     silence(boot);
-    target("restart called", recovery.startedMs(), STARTED_TARGET_S);
-    target("guest alive again", recovery.aliveMs(), ALIVE_TARGET_S);
+    progress.say(
+        String.format(
+            Locale.ROOT,
+            "  the guest was started after %.2f s, and wrote to its disk after %.2f s",
+            recovery.startedMs() / 1000.0,
+            recovery.aliveMs() / 1000.0));
     progress.say("");
     return recovery.host();
   }
@@ -103,18 +106,6 @@ public final class Demo {
               "  the network heard nothing of the guest for %.2f s",
               (after.firstMs() - before.lastMs()) / 1000.0));
     }
-  }
-
-  private void target(String what, long afterMs, double targetS) {
-    double seconds = afterMs / 1000.0;
-    progress.say(
-        String.format(
-            Locale.ROOT,
-            "  %s after %.2f s: target %.0f s %s",
-            what,
-            seconds,
-            targetS,
-            seconds <= targetS ? "met" : "missed"));
   }
 
   private void report(LabNode host) throws IOException {

@@ -12,8 +12,8 @@ import org.quorate.lab.process.Waiting;
 import org.quorate.lab.supervisor.Request.Operation;
 import org.quorate.lab.supervisor.SupervisorClient;
 
-/** Takes the power of the node that runs the heartbeat guest, and watches what follows. */
-public final class PowerCut {
+/** Lets the node that runs the heartbeat guest fail, and watches what follows. */
+public final class Failover {
   /** Proxmox VE without fence devices needs 140 s; nothing here may take longer. */
   private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(180);
 
@@ -24,8 +24,8 @@ public final class PowerCut {
   private final Progress progress;
   private final SupervisorClient supervisor;
 
-  /** Power cuts in the lab of {@code plan}, which is up. */
-  public PowerCut(LabPlan plan, LabPaths paths, Progress progress) {
+  /** Failovers in the lab of {@code plan}, which is up. */
+  public Failover(LabPlan plan, LabPaths paths, Progress progress) {
     this.plan = plan;
     this.paths = paths;
     this.progress = progress;
@@ -33,13 +33,14 @@ public final class PowerCut {
   }
 
   /**
-   * Cuts the power and returns when the guest writes to its disk elsewhere.
+   * Injects the fault and returns when the guest writes to its disk elsewhere.
    *
    * @param boot the boot id of the instance that dies
    */
-  public Recovery of(LabNode victim, HeartbeatGuest guest, String boot) throws IOException {
+  public Recovery of(HostFault fault, LabNode victim, HeartbeatGuest guest, String boot)
+      throws IOException {
     List<LabNode> survivors = plan.nodes().stream().filter(node -> !node.equals(victim)).toList();
-    long cutMs = supervisor.power(Operation.OFF, victim).atMs();
+    long cutMs = supervisor.power(fault.operation, victim).atMs();
     return new Watch(paths, victim, survivors, HeartbeatGuest.VMID, guest.disk(), cutMs, boot)
         .untilAlive(RECOVERY_LIMIT);
   }

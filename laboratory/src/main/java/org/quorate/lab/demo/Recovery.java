@@ -4,8 +4,8 @@ import java.util.List;
 import org.quorate.lab.plan.LabNode;
 
 /**
- * How a guest came back after its node lost power. All times are milliseconds since the cut, each
- * up to 20 ms late.
+ * How a guest came back after its node failed. All times are milliseconds since the fault, each up
+ * to 20 ms late.
  *
  * @param host the node that runs it now
  * @param lostMs a survivor no longer had the node among its members

@@ -20,8 +20,8 @@ import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
 
 /**
- * Looks at the survivors after a power cut, from outside, and notes when something has happened
- * first. Looks every 20 ms, so a mark may be that much late.
+ * Looks at the survivors after a node has failed, from outside, and notes when something has
+ * happened first. Looks every 20 ms, so a mark may be that much late.
  */
 final class Watch {
   private static final Duration PERIOD = Duration.ofMillis(20);

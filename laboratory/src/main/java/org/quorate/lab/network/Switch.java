@@ -6,11 +6,12 @@ import java.util.List;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.plan.Pdu;
 import org.quorate.lab.process.Command;
 
 /**
- * The switch that connects nodes and BMCs: a namespace with a bridge for each network. Nothing of
- * it appears in the host's namespace.
+ * The switch that connects nodes, BMCs and PDUs: a namespace with a bridge for each network.
+ * Nothing of it appears in the host's namespace.
  */
 public final class Switch {
   private static final String PREFIX_24 = "/24";
@@ -40,10 +41,24 @@ public final class Switch {
         LabPlan.SWITCH_NAMESPACE,
         List.of("link set bmc master " + Network.MANAGEMENT.bridge() + " up"));
     List<String> lines = new ArrayList<>(List.of("link set lo up", "link set eth0 up"));
-    for (LabNode node : plan.nodes()) {
-      lines.add("addr add " + node.bmcAddress() + PREFIX_24 + " dev eth0");
+    // The PDUs first: Linux removes all addresses of a subnet with the first one.
+    for (Pdu pdu : Pdu.values()) {
+      lines.add("addr add " + pdu.address() + PREFIX_24 + " dev eth0");
     }
+    plan.nodes().forEach(node -> lines.add("addr add " + bmcAddress(node)));
     Namespaces.ip(LabPlan.BMC_NAMESPACE, lines);
+  }
+
+  /** Gives the BMC of {@code node} its address, or takes it away: then nothing answers there. */
+  public void connectBmc(LabNode node, boolean connected) {
+    String present = "addr replace " + bmcAddress(node); // deleting a missing address would fail
+    Namespaces.ip(
+        LabPlan.BMC_NAMESPACE,
+        connected ? List.of(present) : List.of(present, "addr delete " + bmcAddress(node)));
+  }
+
+  private static String bmcAddress(LabNode node) {
+    return node.bmcAddress() + PREFIX_24 + " dev eth0";
   }
 
   /**

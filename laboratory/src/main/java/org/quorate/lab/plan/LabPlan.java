@@ -23,7 +23,7 @@ public record LabPlan(int size) {
   /** The namespace of the four bridges. */
   public static final String SWITCH_NAMESPACE = NAMESPACE_PREFIX + "switch";
 
-  /** The namespace of the BMCs. */
+  /** The namespace of the BMCs and PDUs. */
   public static final String BMC_NAMESPACE = NAMESPACE_PREFIX + "bmc";
 
   /** The switch's own address in the management network, where guests send their heartbeats. */

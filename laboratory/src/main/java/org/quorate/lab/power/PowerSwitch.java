@@ -12,18 +12,20 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.quorate.lab.LabFailure;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.network.Switch;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
+import org.quorate.lab.plan.Pdu;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
 import org.quorate.lab.process.Waiting;
 
 /**
- * The power of the lab's nodes. Off is as sudden as pulling the plug: the switch's ports go down
- * and the first process of the node's PID namespace gets SIGKILL, which ends all others with it. A
- * node is on exactly when that first process runs, whoever ended it.
+ * The power of the lab's nodes. Each has two power supplies, one on each PDU, which also feed its
+ * BMC. A node stops at once: the switch's ports go down and the first process of its PID namespace
+ * gets SIGKILL, which ends all others with it.
  */
 public final class PowerSwitch {
   /** Six nodes with Ceph keep two processors so busy that what is killed ends late. */
@@ -47,28 +49,40 @@ public final class PowerSwitch {
     return ProcessId.read(paths.pid1(node)).filter(ProcessId::alive);
   }
 
-  /** Switches {@code node} on, unless it is. Returns once its first process runs. */
-  public void on(LabNode node) {
-    var unused =
-        alone(
-            node,
-            () -> {
-              if (running(node).isEmpty()) {
-                boot(node);
-              }
-              return true;
-            });
+  /** What the BMC reports: a node that crashed still has power. */
+  public boolean isOn(LabNode node) {
+    return running(node).isPresent() || state(node).crashed();
   }
 
-  /** Switches {@code node} off, unless it is. Returns once nothing of it runs. */
+  /** Whether one of the node's power supplies is fed, and with it the BMC. */
+  public boolean hasMains(LabNode node) {
+    return state(node).hasMains();
+  }
+
+  /** Whether the PDU feeds the node's outlet, whether or not the node is plugged in. */
+  public boolean outletIsOn(Pdu pdu, LabNode node) {
+    return state(node).outletIsOn(pdu);
+  }
+
+  /** As the BMC does: boots a node that is off. Returns once its first process runs. */
+  public void on(LabNode node) {
+    change(
+        node,
+        () -> {
+          if (hasMains(node) && !isOn(node)) {
+            boot(node);
+          }
+        });
+  }
+
+  /** As the BMC does: switches the node off. Returns once nothing of it runs. */
   public void off(LabNode node) {
-    var unused =
-        alone(
-            node,
-            () -> {
-              kill(node);
-              return true;
-            });
+    change(
+        node,
+        () -> {
+          kill(node);
+          state(node).setCrashed(false);
+        });
   }
 
   /** Off and on again. A node that was off stays off: returns whether it was on. */
@@ -76,13 +90,89 @@ public final class PowerSwitch {
     return alone(
         node,
         () -> {
-          if (running(node).isEmpty()) {
+          if (!isOn(node)) {
             return false;
           }
-          kill(node);
-          boot(node);
+          off(node);
+          on(node);
           return true;
         });
+  }
+
+  /** Stops a running node as a kernel hang does: it keeps its power, and no watchdog resets it. */
+  public void crash(LabNode node) {
+    change(
+        node,
+        () -> {
+          if (!isOn(node)) {
+            throw new LabFailure(
+                "%s is off and cannot crash: './lab power %s on' starts it."
+                    .formatted(node.name(), node.name()));
+          }
+          state(node).setCrashed(true);
+          kill(node);
+        });
+  }
+
+  /** Pulls both power cords: the node and its BMC stop, the outlets stay on. */
+  public void unplug(LabNode node) {
+    change(
+        node,
+        () -> {
+          state(node).setUnplugged(true);
+          loseMains(node);
+        });
+  }
+
+  /** Switches an outlet. A node boots when its power returns, as its firmware can be set to. */
+  public void setOutlet(Pdu pdu, LabNode node, boolean on) {
+    change(
+        node,
+        () -> {
+          boolean before = hasMains(node);
+          state(node).setOutlet(pdu, on);
+          if (before && !hasMains(node)) {
+            loseMains(node);
+          } else if (!before && hasMains(node)) {
+            cables.connectBmc(node, true);
+            on(node);
+          }
+        });
+  }
+
+  /** Undoes every fault of the node's power, and boots it unless it runs. */
+  public void restore(LabNode node) {
+    change(
+        node,
+        () -> {
+          PowerState state = state(node);
+          state.setCrashed(false);
+          state.setUnplugged(false);
+          for (Pdu pdu : Pdu.values()) {
+            state.setOutlet(pdu, true);
+          }
+          cables.connectBmc(node, true);
+          on(node);
+        });
+  }
+
+  private void loseMains(LabNode node) {
+    cables.connectBmc(node, false);
+    off(node);
+  }
+
+  private PowerState state(LabNode node) {
+    return new PowerState(paths.node(node));
+  }
+
+  private void change(LabNode node, Runnable action) {
+    var unused =
+        alone(
+            node,
+            () -> {
+              action.run();
+              return true;
+            });
   }
 
   private <T> T alone(LabNode node, Supplier<T> action) {

@@ -145,7 +145,7 @@ public final class BringUp {
     progress.step("switch with four networks", () -> new Switch().create(plan));
     new Cuts(paths.cutsFile()).apply();
     progress.step(
-        "BMCs, watchdogs and port forwarding",
+        "BMCs, PDUs, watchdogs and port forwarding",
         () -> {
           launch(plan);
           new Waiting("the lab's supervisor", paths.supervisorLog().toString(), SUPERVISOR_LIMIT)

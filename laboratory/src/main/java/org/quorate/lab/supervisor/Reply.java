@@ -3,6 +3,7 @@ package org.quorate.lab.supervisor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorate.lab.heartbeat.BootBeats;
+import org.quorate.lab.plan.Pdu;
 
 /**
  * The supervisor's answer.
@@ -21,9 +22,17 @@ public record Reply(
    * @param pid the host's process id of its first process; 0 when it is off
    * @param watchdogArmed whether it will be reset when it stops feeding
    * @param bmc whether its BMC runs
+   * @param crashed whether it has power although nothing runs
+   * @param outletsOn the PDUs whose outlet for it is on
    */
-  public record NodeStatus(String name, long pid, boolean watchdogArmed, boolean bmc) {
-    /** Whether its power is on. */
+  public record NodeStatus(
+      String name,
+      long pid,
+      boolean watchdogArmed,
+      boolean bmc,
+      boolean crashed,
+      List<Pdu> outletsOn) {
+    /** Whether it runs. */
     public boolean on() {
       return pid != 0;
     }

@@ -15,10 +15,14 @@ public record Request(Operation operation, @Nullable String node) {
     STATUS,
     /** Tell what heartbeats arrived. */
     HEARTBEATS,
-    /** Switch a node on. */
+    /** Undo every fault of a node's power, and boot it. */
     ON,
-    /** Switch a node off. */
+    /** Switch a node off; its BMC keeps running. */
     OFF,
+    /** Stop a node, which keeps its power. */
+    CRASH,
+    /** Take the power of a node and its BMC. */
+    UNPLUG,
     /** Switch a node off and on. */
     CYCLE,
     /** Switch all nodes off and end. */

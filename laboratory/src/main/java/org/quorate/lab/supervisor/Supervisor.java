@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,9 +20,11 @@ import org.quorate.lab.LabFailure;
 import org.quorate.lab.bmc.Bmcs;
 import org.quorate.lab.bmc.Chassis;
 import org.quorate.lab.heartbeat.Collector;
+import org.quorate.lab.pdu.PduServer;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.plan.Pdu;
 import org.quorate.lab.power.PowerSwitch;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.watchdog.WatchdogFiles;
@@ -30,8 +33,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The process that stays while the lab is up: it owns the power of the nodes, runs their BMCs and
- * watchdogs, forwards the host's ports and counts the guests' heartbeats. Nodes outlive it.
+ * The process that stays while the lab is up: it owns the power of the nodes, runs their BMCs, PDUs
+ * and watchdogs, forwards the host's ports and counts the guests' heartbeats. Nodes outlive it.
  */
 public final class Supervisor {
   private static final JsonMapper JSON = new JsonMapper();
@@ -48,7 +51,7 @@ public final class Supervisor {
     this.plan = plan;
     this.paths = paths;
     this.power = new PowerSwitch(paths, Path.of(System.getProperty("java.home")));
-    this.bmcs = new Bmcs(plan, paths);
+    this.bmcs = new Bmcs(plan, paths, power);
     this.chassis = new Chassis(plan, power);
     this.watchdogs = new WatchdogFiles(plan, paths, power, WatchdogTimer.TIMEOUT_DEFAULT);
     this.collector = new Collector();
@@ -64,6 +67,10 @@ public final class Supervisor {
   private void serve() throws IOException {
     background("chassis", () -> loop(chassis::run));
     background("BMCs", () -> loop(bmcs::run));
+    for (Pdu pdu : Pdu.values()) {
+      PduServer server = new PduServer(pdu, plan, power);
+      background(pdu.deviceName(), () -> loop(server::run));
+    }
     background("watchdogs", () -> loop(watchdogs::run));
     background("heartbeats", () -> loop(collector::run));
     for (LabNode node : plan.nodes()) {
@@ -136,11 +143,13 @@ public final class Supervisor {
         case HEARTBEATS -> {
           return new Reply(null, atMs, List.of(), collector.boots());
         }
-        case ON -> power.on(asked(request));
+        case ON -> power.restore(asked(request));
         case OFF -> power.off(asked(request));
+        case CRASH -> power.crash(asked(request));
+        case UNPLUG -> power.unplug(asked(request));
         case CYCLE -> {
           power.off(asked(request));
-          power.on(asked(request));
+          power.restore(asked(request));
         }
         case STOP -> plan.nodes().forEach(power::off);
       }
@@ -162,6 +171,8 @@ public final class Supervisor {
         node.name(),
         power.running(node).map(ProcessId::pid).orElse(0L),
         watchdogs.armed(node),
-        bmcs.running(node));
+        bmcs.running(node),
+        power.isOn(node) && power.running(node).isEmpty(),
+        Arrays.stream(Pdu.values()).filter(pdu -> power.outletIsOn(pdu, node)).toList());
   }
 }

@@ -46,7 +46,7 @@ final class AgentHost implements BeforeEachCallback, AfterEachCallback {
     run("mount", "-t", "tmpfs", "-o", "noexec,size=1m", "run", runDirectory().toString());
     toClose.push(() -> run("umount", "--lazy", runDirectory().toString()));
     Files.writeString(directory.resolve("password"), PASSWORD + "\n");
-    runner = new AgentRunner(AgentRunner.PROGRAMS, directory, runDirectory(), LIBEXEC);
+    runner = newRunner();
   }
 
   @Override
@@ -58,6 +58,11 @@ final class AgentHost implements BeforeEachCallback, AfterEachCallback {
 
   AgentRunner runner() {
     return runner;
+  }
+
+  /** Another one, as another node has. */
+  AgentRunner newRunner() {
+    return new AgentRunner(AgentRunner.PROGRAMS, directory, runDirectory(), LIBEXEC);
   }
 
   Path runDirectory() {

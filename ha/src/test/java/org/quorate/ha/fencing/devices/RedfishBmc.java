@@ -56,6 +56,7 @@ final class RedfishBmc implements AutoCloseable {
 
   volatile Fault fault = Fault.NONE;
   volatile boolean otherSystemIsOn;
+  volatile long offAtNanos;
   final AtomicInteger resets = new AtomicInteger();
 
   /** The command lines of the test's processes during each request. */
@@ -158,6 +159,7 @@ final class RedfishBmc implements AutoCloseable {
   private void reset(HttpExchange exchange) throws IOException {
     boolean off = new String(exchange.getRequestBody().readAllBytes(), UTF_8).contains("ForceOff");
     resets.incrementAndGet();
+    offAtNanos = off ? System.nanoTime() : offAtNanos;
     if (fault == Fault.READ_ONLY) {
       send(exchange, 403, "{'error':{}}");
       return;
