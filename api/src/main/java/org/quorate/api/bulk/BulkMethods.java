@@ -23,9 +23,9 @@ import org.quorate.model.VmId;
 /** Starting, suspending, moving and shutting down many of a node's guests in one task. */
 public final class BulkMethods implements MethodSet {
   /** What a guest has to shut down when nobody says anything else. */
-  private static final int SHUTDOWN_SECONDS = 180;
+  static final int SHUTDOWN_SECONDS = 180;
 
-  private static final int TIMEOUT_MAX = 7200;
+  static final Type TIMEOUT = Type.integer(0, 7200);
   static final Type WORKERS = Type.integer(1, 64);
 
   private final NodeGuests guests;
@@ -40,9 +40,7 @@ public final class BulkMethods implements MethodSet {
         .optional(
             "force-stop", Type.BOOLEAN, "Stop a guest that has not shut down in time (default: 1)")
         .optional(
-            "timeout",
-            Type.integer(0, TIMEOUT_MAX),
-            "Seconds for guests whose 'startup' has no 'down' (default: 180)");
+            "timeout", TIMEOUT, "Seconds for guests whose 'startup' has no 'down' (default: 180)");
   }
 
   @Override

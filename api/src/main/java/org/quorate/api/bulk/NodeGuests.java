@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.quorate.api.ApiException;
 import org.quorate.api.TaskLog;
@@ -37,6 +38,7 @@ public final class NodeGuests {
   private final Guests guests;
   private final HaRequests ha;
   private final Supplier<String> datacenter;
+  private final BooleanSupplier haIsAbsent;
 
   /** Threads that are starting guests: a node that is shut down starts none. */
   private final Set<Thread> starting = ConcurrentHashMap.newKeySet();
@@ -48,6 +50,15 @@ public final class NodeGuests {
    * @param datacenter the text of datacenter.cfg
    */
   public NodeGuests(Guests guests, HaRequests ha, Supplier<String> datacenter) {
+    this(guests, ha, datacenter, () -> false);
+  }
+
+  /**
+   * @param haIsAbsent see {@link HaAbsence}
+   */
+  public NodeGuests(
+      Guests guests, HaRequests ha, Supplier<String> datacenter, BooleanSupplier haIsAbsent) {
+    this.haIsAbsent = haIsAbsent;
     this.guests = guests;
     this.ha = ha;
     this.datacenter = datacenter;
@@ -252,6 +263,25 @@ public final class NodeGuests {
         log);
   }
 
+  /** Shuts the named guests down, those under HA too, while HA is paused on this node. */
+  void shutDownDirectly(Selection selection, int seconds, TaskLog log)
+      throws IOException, InterruptedException {
+    endStarts();
+    SortedMap<VmId, Startup> running = new TreeMap<>();
+    for (VmId vmid : guests.runningHere()) {
+      if (selection.has(vmid)) {
+        running.put(vmid, startupOf(vmid, log));
+      }
+    }
+    Rounds.run(
+        Turns.toShutDown(running, workers(selection)),
+        vmid -> {
+          int limit = running.getOrDefault(vmid, Startup.UNSAID).downSeconds().orElse(seconds);
+          return attempt(vmid, log, new PowerButton(guests, vmid, limit, true, log)::press);
+        },
+        log);
+  }
+
   /**
    * Saves the memory of running guests and ends them, or only stops their processors.
    *
@@ -297,7 +327,7 @@ public final class NodeGuests {
   /** Without /etc/pve nobody knows; the host ends, and a power button is better than none. */
   private boolean isLeftToHa(VmId vmid, TaskLog log) {
     try {
-      boolean steered = ha.steered(service(vmid));
+      boolean steered = ha.steered(service(vmid)) && !haIsAbsent.getAsBoolean();
       if (steered) {
         log.line("VM " + vmid + " is left to HA and its shutdown policy");
       }

@@ -42,10 +42,12 @@ final class Admission {
   private final Arrivals arrivals;
   private final Departure departure;
   private final RestingWitness witness;
+  private final QuorumGuard guard;
 
   Admission(ClusterFiles files, ClusterState state, ClusterKeys keys, Departure departure) {
     this.departure = departure;
     this.witness = new RestingWitness(files.etcPve());
+    this.guard = new QuorumGuard(files, state);
     this.files = files;
     this.state = state;
     this.keys = keys;
@@ -142,7 +144,7 @@ final class Admission {
       if (applicant.secret().isPresent()) {
         arrivals.expect(applicant.name(), applicant.secret().get());
       }
-      files.writeShared(changed);
+      guard.write(changed).ifPresent(notes::add);
       Map<String, Object> answer = new LinkedHashMap<>();
       answer.put("corosync_authkey", base64(authKey));
       answer.put("corosync_conf", changed.text());
@@ -197,7 +199,7 @@ final class Admission {
           info -> info.node(name).filter(ClusterNode::member).isEmpty());
       requireQuorum();
       try (ClusterLock lock = ClusterLock.take(files.etcPve(), LOCK)) {
-        files.writeShared(requireCluster().withoutNode(name));
+        var unused = guard.write(requireCluster().withoutNode(name)); // it had no vote
       }
       arrivals.forget(name);
     }
@@ -215,7 +217,7 @@ final class Admission {
     try (ClusterLock lock = ClusterLock.take(files.etcPve(), LOCK)) {
       CorosyncConf conf = requireCluster();
       if (conf.node(name).isPresent() || !departure.hasLeft(name)) {
-        files.writeShared(witness.fit(conf.withoutNode(name), notes));
+        guard.write(witness.fit(conf.withoutNode(name), notes)).ifPresent(notes::add);
       }
     }
     arrivals.forget(name);

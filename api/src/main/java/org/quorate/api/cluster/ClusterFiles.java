@@ -102,6 +102,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
     return kept;
   }
 
+  /** For a new cluster. Changes of a running one go through {@link QuorumGuard}. */
   void writeShared(CorosyncConf conf) throws IOException {
     share(sharedConf(), conf.bytes());
   }

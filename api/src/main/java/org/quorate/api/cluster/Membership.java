@@ -87,8 +87,10 @@ final class Membership {
       CorosyncConf conf = CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(files.sharedConf()));
       if (conf.node(self).filter(node -> node.votes() != work.votes()).isPresent()) {
         List<String> notes = new ArrayList<>();
-        files.writeShared(
-            new RestingWitness(files.etcPve()).fit(conf.withVotes(self, work.votes()), notes));
+        new QuorumGuard(files, state)
+            .write(
+                new RestingWitness(files.etcPve()).fit(conf.withVotes(self, work.votes()), notes))
+            .ifPresent(notes::add);
         notes.forEach(log::line);
       }
     }

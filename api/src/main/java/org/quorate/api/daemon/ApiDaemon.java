@@ -58,6 +58,8 @@ import org.quorate.api.bulk.BatchMethods;
 import org.quorate.api.bulk.BootStart;
 import org.quorate.api.bulk.BulkMethods;
 import org.quorate.api.bulk.ClusterBulkMethods;
+import org.quorate.api.bulk.ClusterShutdownMethods;
+import org.quorate.api.bulk.HaAbsence;
 import org.quorate.api.bulk.NodeGuests;
 import org.quorate.api.ceph.CephFile;
 import org.quorate.api.ceph.CephMethods;
@@ -75,6 +77,7 @@ import org.quorate.api.cluster.clock.ClockWatch;
 import org.quorate.api.cluster.departure.Departure;
 import org.quorate.api.cluster.witness.WitnessMethods;
 import org.quorate.api.cluster.witness.WitnessUpkeep;
+import org.quorate.api.cluster.witness.WitnessWatch;
 import org.quorate.api.console.Consoles;
 import org.quorate.api.console.TicketMethods;
 import org.quorate.api.disks.DiskMethods;
@@ -90,6 +93,7 @@ import org.quorate.api.ha.HaResources;
 import org.quorate.api.ha.HaRuleMethods;
 import org.quorate.api.ha.HaSiteMethods;
 import org.quorate.api.ha.HaStartOrderMethods;
+import org.quorate.api.ha.WatchdogDrillMethods;
 import org.quorate.api.hardware.CpuModelMethods;
 import org.quorate.api.hardware.HardwareMethods;
 import org.quorate.api.hardware.HostDevices;
@@ -160,7 +164,9 @@ import org.quorate.clusterfs.client.Watch;
 import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
+import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.files.Tree;
+import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -339,7 +345,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(forming);
     methods.add(
         new LinkMethods(
-            new SharedConfiguration(ClusterFiles.OF_THIS_NODE), https, settings.node()));
+            new SharedConfiguration(ClusterFiles.OF_THIS_NODE, clusterFs), https, settings.node()));
     methods.add(
         new CertificateMethods(
             https::replaceCertificate,
@@ -350,7 +356,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(authority);
     methods.add(
         new WitnessMethods(
-            new SharedConfiguration(ClusterFiles.OF_THIS_NODE),
+            new SharedConfiguration(ClusterFiles.OF_THIS_NODE, clusterFs),
             ClusterFiles.OF_THIS_NODE.etcPve(),
             ClusterFiles.OF_THIS_NODE.etcCorosync()));
     witness =
@@ -457,8 +463,14 @@ public final class ApiDaemon implements AutoCloseable {
             consoles,
             (user, path) ->
                 users.active(user) ? users.decision().on(user, path).keySet() : Set.of()));
-    NodeGuests nodeGuests = new NodeGuests(guests, crmCommands, configs::datacenterCfg);
+    NodeGuests nodeGuests =
+        new NodeGuests(guests, crmCommands, configs::datacenterCfg, new HaAbsence(programs));
     methods.add(new BulkMethods(nodeGuests));
+    Path haRun = settings.run().resolve("quorate");
+    ClusterShutdownMark shutdownMark = new ClusterShutdownMark(haRun, SystemCalls::bootMs);
+    methods.add(
+        new ClusterShutdownMethods(nodeGuests, shutdownMark, cluster::info, tree, this::asked));
+    methods.add(new WatchdogDrillMethods(new DrillRequests(haRun, SystemCalls::bootMs)));
     methods.add(new ClusterBulkMethods(guests::everywhere, this::asked));
     Path nodeConfig = guestSettings.nodes().resolve(settings.node().value()).resolve("config");
     BootStart bootStart =
@@ -490,6 +502,7 @@ public final class ApiDaemon implements AutoCloseable {
             ArmingTimer.watch(crmCommands, () -> isFirst(cluster, settings.node())),
             new BackupJobs(jobs, backups, guests, settings.node(), clock).watch(tasks),
             replicationJobs.watch(),
+            WitnessWatch.start(settings.etcPve(), settings.node(), clusterFs),
             metrics.start(),
             Thread.ofVirtual().name("network").start(reload::resume));
     watch =

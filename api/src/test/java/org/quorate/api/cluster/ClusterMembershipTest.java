@@ -40,6 +40,8 @@ class ClusterMembershipTest {
   private final FakeHost host = new FakeHost();
   private ClusterFiles files;
   private boolean quorate = true;
+  private final List<ClusterNode> members =
+      new ArrayList<>(List.of(new ClusterNode(NODE1, 1, true, true, "127.0.0.1")));
 
   /** How often changes are still refused; negative when they were taken. */
   private int refusals;
@@ -66,7 +68,7 @@ class ClusterMembershipTest {
                 "demo",
                 1,
                 3,
-                List.of(new ClusterNode(NODE1, 1, true, true, "127.0.0.1"))),
+                List.copyOf(members)),
         () -> refusals-- <= 0);
   }
 
@@ -308,6 +310,7 @@ class ClusterMembershipTest {
     Path keys = Files.createDirectories(files.etcPve().resolve("priv/qdevice"));
     Files.writeString(keys.resolve("qnetd-cacert.crt"), "authority");
     Files.writeString(keys.resolve("qdevice-net-node.p12"), "keys");
+    members.add(new ClusterNode(NODE2, 2, true, true, "127.0.0.2"));
     files.writeShared(shared().withWitness("10.0.9.9"));
 
     assertThat(admission().admit(applicant(node3, "10.0.1.3", "10.0.2.3")).get("warnings"))

@@ -77,7 +77,11 @@ class EveryClusterMethodTest {
             new FakeNetwork().addresses(), 1, new TreeMap<>(Map.of(0, true)), new TreeMap<>());
     LinkMethods network =
         new LinkMethods(
-            new SharedConfiguration(files), (node, request) -> links.answer(), SELF, () -> links);
+            new SharedConfiguration(
+                files, new QuorumGuard(files, new ClusterState(this::info, () -> true))),
+            (node, request) -> links.answer(),
+            SELF,
+            () -> links);
     assertThat(
             AnyCalls.defects(new MethodTable(List.of(forming, network)), root, Seeds.ofRun(), 40))
         .as(Seeds.replay(getClass()))

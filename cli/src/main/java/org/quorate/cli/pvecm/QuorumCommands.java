@@ -69,6 +69,7 @@ public final class QuorumCommands {
             parsed -> {
               int votes = votes(parsed.matchedPositionalValue(0, ""));
               ClusterStatus before = StatusReader.read();
+              requireQuorumKept(before, votes);
               try (VoteQuorum corosync = VoteQuorum.connect()) {
                 corosync.setExpected(votes);
               }
@@ -96,6 +97,16 @@ public final class QuorumCommands {
             "pvecm expected 1");
     spec.addPositional(Options.argument(0, "votes", "Votes of the whole cluster, 1 or more."));
     return spec;
+  }
+
+  private static void requireQuorumKept(ClusterStatus status, int expected) {
+    int present = status.votes().totalVotes();
+    if (status.quorum().quorate() && expected / 2 + 1 > present) {
+      throw new InvalidInput(
+          ("cannot expect %d votes: quorum would need %d, and the nodes that are online have %d."
+                  + " Give at most %d")
+              .formatted(expected, expected / 2 + 1, present, 2 * present - 1));
+    }
   }
 
   private static int votes(String text) {

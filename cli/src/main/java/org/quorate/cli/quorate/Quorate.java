@@ -21,6 +21,7 @@ public final class Quorate implements Program {
             "quorate history /etc/pve/storage.cfg --diff --limit 3",
             "quorate history storage.cfg --restore 12",
             "quorate clusterfs status",
+            "quorate cluster shutdown",
             "quorate migratable 100",
             "quorate cpu-baseline",
             "quorate fence list",
@@ -37,6 +38,7 @@ public final class Quorate implements Program {
             .show(ClusterFsText::status)
             .example("quorate clusterfs status --output-format json"));
     program.addSubcommand("clusterfs", clusterFs);
+    program.addSubcommand("cluster", ClusterCommands.spec(session, arguments));
     program.addSubcommand("migratable", MigratableCommand.spec(session));
     Commands.add(
         program,

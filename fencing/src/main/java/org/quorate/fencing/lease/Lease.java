@@ -58,6 +58,12 @@ public record Lease(
    */
   static final long STOP_MS = 1_000;
 
+  /** For closing the guests' files, and the watchdog after that. */
+  private static final long PROOF_MARGIN_MS = 2_000;
+
+  /** The promise changes in steps, so that it is not rewritten whenever a guest's memory grows. */
+  private static final long PROOF_STEP_MS = 5_000;
+
   /** A write in flight beyond the time the membership needs. */
   static final long WRITE_MS = 4_000;
 
@@ -123,6 +129,25 @@ public record Lease(
     long pauseMs = killed ? KILLED_MS : FEEDS * watchdogMs;
     return new Lease(
         renewMs, (renewMs + stopMs) / 2, stopMs, stopMs + STOP_MS, watchdogMs, pauseMs);
+  }
+
+  /**
+   * This lease with enough time between the kill of the guests and the reset. Guests are killed at
+   * the same age; feeding ends later, in steps and as far as the lock's lifetime allows.
+   *
+   * @param proofMs how long the killed guests need to end
+   */
+  public Lease allowingProofOf(long proofMs) {
+    Lease lease = this;
+    while (lease.feedMs - stopGuestsMs + grantMs < proofMs + PROOF_MARGIN_MS) {
+      Lease longer =
+          new Lease(renewMs, startMs, stopGuestsMs, lease.feedMs + PROOF_STEP_MS, grantMs, pauseMs);
+      if (!longer.fitsTheLock()) {
+        break;
+      }
+      lease = longer;
+    }
+    return lease;
   }
 
   /** A guest's start may begin. */

@@ -60,7 +60,25 @@ public final class HaDaemon {
 
   private HaDaemon() {}
 
-  private static final class Systemd implements NodeShutdown.ServiceManager {
+  private static final class Systemd implements NodeShutdown.ServiceManager, WatchdogDrill.Daemon {
+    /** A disk that hangs must not hold up a drill. */
+    private static final Duration SYNC_LIMIT = Duration.ofSeconds(10);
+
+    @Override
+    public void sync() throws InterruptedException {
+      try {
+        var unused = new ProcessBuilder("sync").inheritIO().start().waitFor(SYNC_LIMIT);
+      } catch (IOException failed) {
+        LOG.warn("cannot flush the disks before the drill: {}", failed.getMessage());
+      }
+    }
+
+    /** The managers have ended already; the unit restarts a daemon that fails. */
+    @Override
+    public void restart() {
+      Runtime.getRuntime().halt(1);
+    }
+
     @Override
     public boolean stopsOtherGuests() {
       return ShutdownKind.jobs(LIST_JOBS).contains("quorate-guests.service");
@@ -123,6 +141,7 @@ public final class HaDaemon {
       HaNode wired = wire(settings, host, info, cluster, client, watchdog, guard);
       node.set(wired);
       wired.start();
+      wired.takeDrills(new Systemd());
       LOG.info(
           "{} {}",
           info.node(),

@@ -3,6 +3,8 @@ package org.quorate.ha.daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.fencing.ledger.Moment;
@@ -59,6 +61,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final GuestGuard guard;
   private final ShutdownPeers peers;
   private final Rounds announcement;
+  private final Rounds lostHolds;
+
+  /** Set once, if the daemon takes requests for watchdog drills. */
+  private volatile @Nullable Rounds drills;
 
   HaNode(
       HaSettings settings,
@@ -138,6 +144,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     this.guard = guard;
     this.peers = new ShutdownPeers(node);
     this.announcement = new Rounds("running", settings.period(), peers::announceRunning);
+    this.lostHolds = new Rounds("held", settings.period(), new LostHolds(node, settings.period()));
     this.lossReads = new Rounds("losses", settings.period(), fencer::readLosses);
     this.storagePreparations =
         new Rounds("storage-fences", settings.period(), fencer::prepareStorages);
@@ -178,9 +185,24 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     rounds().forEach(Rounds::start);
   }
 
+  /** From now on root may ask for a watchdog drill. */
+  void takeDrills(WatchdogDrill.Daemon daemon) {
+    ShutdownRequest restart =
+        new ShutdownRequest(
+            ShutdownRequest.Kind.RESTART_DAEMON, ShutdownRequest.Policy.CONDITIONAL);
+    Rounds rounds =
+        new Rounds(
+            "drill",
+            settings.period(),
+            new WatchdogDrill(node, settings, guests, peers, () -> shutDown(restart), daemon));
+    drills = rounds;
+    rounds.start();
+  }
+
   private List<Rounds> rounds() {
     return List.of(
         announcement,
+        lostHolds,
         deviceReads,
         deviceChecks,
         powerOns,
@@ -233,6 +255,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   @Override
   public void membership() {
     lrm.membership();
+    lostHolds.wake();
     lossReads.wake();
     fenceReadiness.wake();
     wakeChecks();
@@ -299,10 +322,18 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     }
   }
 
+  /** After {@link #close}: waits until the rounds that were under way have ended. */
+  void awaitRounds(Duration limit) throws InterruptedException {
+    for (Rounds rounds : rounds()) {
+      var unused = rounds.ended(limit);
+    }
+  }
+
   /** As sudden as a kill: nothing is given back. */
   @Override
   public void close() {
     rounds().forEach(Rounds::close);
+    Optional.ofNullable(drills).ifPresent(Rounds::close);
     node.fencer().close();
     node.watchdog().close();
     tree.close();

@@ -112,10 +112,7 @@ final class LrmRounds implements Rounds.Round {
         new GuestJobs(guests, node.watchdog()::mayStart, wake, settings.run().resolve("ha-jobs"));
     this.lease =
         new OwnLease(
-            node,
-            new ProfileChooser(
-                node.files(), node.self(), settings.watchdog(), node.watchdog()::isKilledInTime),
-            once);
+            node, new ProfileChooser(node.files(), node.self(), settings, node.watchdog()), once);
     this.lock = new ArmedLock(node, once);
     guard.ordersBy(jobs::cancelStarts);
     this.orders = new StartOrders(node, readiness, wake);

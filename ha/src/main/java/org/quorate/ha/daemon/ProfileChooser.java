@@ -4,18 +4,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.fencing.lease.Lease;
 import org.quorate.fencing.watchdog.MultiplexerWatchdog;
+import org.quorate.fencing.watchdog.WatchdogChoice;
 import org.quorate.fencing.watchdog.WatchdogDevice;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ProfileFiles;
+import org.quorate.ha.guestcalls.GuestGuard;
+import org.quorate.ha.guestcalls.GuestMemory;
 import org.quorate.ha.profile.ProfileChoice;
 import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.profile.RingFacts;
+import org.quorate.ha.watchdog.Protection;
 import org.quorate.ha.watchdog.Terms;
+import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.slf4j.Logger;
@@ -28,8 +35,8 @@ final class ProfileChooser {
   private final HaFiles files;
   private final ProfileFiles profileFiles;
   private final NodeName self;
-  private final Path device;
-  private final BooleanSupplier killedInTime;
+  private final HaSettings host;
+  private final WatchdogKeeper watchdog;
   private final LogOnce once = new LogOnce(LOG);
 
   /** The choice that the log has last; null = none yet. */
@@ -42,15 +49,12 @@ final class ProfileChooser {
    */
   record Chosen(ProfileChoice choice, Terms terms, boolean leasesCount) {}
 
-  /**
-   * @param killedInTime whether the kernel ends this process before it could feed the watchdog late
-   */
-  ProfileChooser(HaFiles files, NodeName self, Path device, BooleanSupplier killedInTime) {
+  ProfileChooser(HaFiles files, NodeName self, HaSettings host, WatchdogKeeper watchdog) {
     this.files = files;
     this.profileFiles = new ProfileFiles(files);
     this.self = self;
-    this.device = device;
-    this.killedInTime = killedInTime;
+    this.host = host;
+    this.watchdog = watchdog;
   }
 
   /**
@@ -59,7 +63,7 @@ final class ProfileChooser {
    * @throws IOException when a file cannot be read: then nothing changes
    */
   Chosen look(ClusterInfo info) throws IOException {
-    ProfileSettings settings = settings();
+    ProfileSettings settings = withArmedDriver(settings());
     RingFacts ring = profileFiles.ring();
     String driver = driver(settings);
     boolean multiplexer = driver.equals(ProfileSettings.WATCHDOG_MULTIPLEXER);
@@ -75,7 +79,8 @@ final class ProfileChooser {
                 ring,
                 multiplexer,
                 info.foreign() && foreignManager.isEmpty(),
-                killedInTime.getAsBoolean() && WatchdogDevice.isFedAtOnce(Path.of(driver))));
+                watchdog.isKilledInTime() && WatchdogDevice.isFedAtOnce(Path.of(driver))));
+    choice = withTimeToFreeMemory(choice);
     say(choice);
     return new Chosen(
         choice,
@@ -98,9 +103,42 @@ final class ProfileChooser {
     if (!settings.watchdog().equals(ProfileSettings.WATCHDOG_AUTO)) {
       return settings.watchdog();
     }
-    return Files.exists(MultiplexerWatchdog.SOCKET)
-        ? ProfileSettings.WATCHDOG_MULTIPLEXER
-        : device.toString();
+    if (Files.exists(MultiplexerWatchdog.SOCKET)) {
+      return ProfileSettings.WATCHDOG_MULTIPLEXER;
+    }
+    WatchdogChoice.Chosen chosen = WatchdogChoice.ofThisHost(host.watchdog()).choose();
+    chosen.warning().ifPresentOrElse(why -> once.warn("driver", why), () -> once.over("driver"));
+    return chosen.device().toString();
+  }
+
+  /**
+   * A watchdog is not changed while it is armed, and the promise has to be that of the one in use.
+   */
+  private ProfileSettings withArmedDriver(ProfileSettings wanted) {
+    return watchdog
+        .terms()
+        .filter(any -> watchdog.state().armed())
+        .map(inUse -> wanted.withWatchdog(inUse.driver(), inUse.timeoutSeconds()))
+        .orElse(wanted);
+  }
+
+  /** A node whose killed guests take long to end promises more time, so that it is not reset. */
+  private ProfileChoice withTimeToFreeMemory(ProfileChoice choice) {
+    if (choice.promiseMs().isEmpty() || !choice.guestsFirst()) {
+      return choice;
+    }
+    long freeingMs =
+        new GuestMemory(host.guestRun(), Path.of("/proc"))
+            .freeingMs(GuestGuard.read(host.run().resolve(Protection.GUESTS)).orElse(Set.of()));
+    Lease lease = choice.lease().allowingProofOf(freeingMs);
+    return lease.equals(choice.lease())
+        ? choice
+        : new ProfileChoice(
+            choice.profile(),
+            choice.reason() + "; the lease is longer for a guest with much memory in small pages",
+            lease,
+            OptionalLong.of(lease.victimEndMs()),
+            true);
   }
 
   /** Who takes part with another LRM. */

@@ -77,6 +77,24 @@ public final class GuestProcesses implements AutoCloseable {
     }
   }
 
+  /** Whether any guest runs on this host, under HA or not. */
+  public boolean anyGuest() throws IOException {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(proc, "[1-9]*")) {
+      for (Path entry : entries) {
+        HostProcess process = new HostProcess(entry);
+        if (vmid(process.commandLine()).isPresent() && !process.inContainer()) {
+          return true;
+        }
+      }
+    }
+    if (!Files.isDirectory(containers)) {
+      return false;
+    }
+    try (DirectoryStream<Path> groups = Files.newDirectoryStream(containers, "[1-9]*")) {
+      return groups.iterator().hasNext();
+    }
+  }
+
   private void kill(long pid) throws IOException {
     Integer known = held.get(pid);
     int fd = known != null ? known : kernel.openProcess(pid);

@@ -73,6 +73,11 @@ public record ProfileSettings(
         reservations(ha.getOrDefault("reservations", "")));
   }
 
+  /** The same with another watchdog. */
+  public ProfileSettings withWatchdog(String driver, int seconds) {
+    return new ProfileSettings(profile, leaseSeconds, guestsFirst, driver, seconds, reservations);
+  }
+
   private static Set<String> reservations(String text) {
     List<String> names = text.isEmpty() ? List.of() : List.of(text.split(";", -1));
     if (!names.stream().allMatch(name -> name.matches("[A-Za-z][A-Za-z0-9_.-]*"))) {

@@ -99,6 +99,9 @@ public final class WatchdogKeeper implements AutoCloseable {
   /** Whether a thread is stopping guests now; that thread clears it. */
   private boolean stopping;
 
+  /** Whether the device is armed and left unfed on purpose; from a drill's beginning to its end. */
+  private boolean drilling;
+
   /** Set once, by {@link #close}: the loop ends. */
   private volatile boolean closed;
 
@@ -204,6 +207,9 @@ public final class WatchdogKeeper implements AutoCloseable {
       throw new IOException("the watchdog is not fed any more: this node will be reset");
     }
     Watchdog device = watchdog;
+    if (drilling) {
+      throw new IOException("a watchdog drill is running: this node will be reset");
+    }
     if (device == null) {
       throw new IOException("this node's lease is not known to the others yet");
     }
@@ -284,7 +290,7 @@ public final class WatchdogKeeper implements AutoCloseable {
 
   private void closeUnlessNeeded() throws IOException {
     Watchdog device = watchdog;
-    if (look() != Duty.IDLE || !armed || device == null) {
+    if (look() != Duty.IDLE || !armed || device == null || drilling) {
       setKiller(use);
       return;
     }
@@ -296,6 +302,28 @@ public final class WatchdogKeeper implements AutoCloseable {
     if (fedOn) {
       LOG.info("{} cannot be stopped: it is fed on, and nobody relies on it", device.driver());
     }
+  }
+
+  /**
+   * Arms the watchdog and feeds it no more.
+   *
+   * @throws IOException if a manager relies on it, or it cannot be armed
+   */
+  public synchronized DrillRequests.Armed beginDrill() throws IOException {
+    Watchdog device = watchdog;
+    if (device == null || look() != Duty.IDLE) {
+      throw new IOException("the watchdog is in use by the HA manager");
+    }
+    arm(device, use);
+    drilling = true;
+    letGo(device);
+    return new DrillRequests.Armed(device.driver(), device.grantMs());
+  }
+
+  /** Disarms a watchdog that has failed to fire. */
+  public synchronized void endDrill() throws IOException {
+    drilling = false;
+    closeUnlessNeeded();
   }
 
   /** Whether this holder, or a killed process in its place, has the watchdog armed. */

@@ -210,6 +210,13 @@ final class FakeCluster implements AutoCloseable {
             name(id), id, true, alive.size() > NODES / 2, true, false, "test", 1, 1, nodes));
   }
 
+  private final Map<Integer, Integer> feeds = new ConcurrentHashMap<>();
+
+  /** How often the node's watchdog was fed after it was opened. */
+  int feeds(int id) {
+    return feeds.getOrDefault(id, 0);
+  }
+
   private Watchdog watchdog(int id) {
     return new Watchdog() {
       @Override
@@ -228,7 +235,9 @@ final class FakeCluster implements AutoCloseable {
       }
 
       @Override
-      public void feed() {}
+      public void feed() {
+        feeds.merge(id, 1, Integer::sum);
+      }
 
       @Override
       public boolean close() {
@@ -421,6 +430,14 @@ final class FakeCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    List<HaNode> last = List.copyOf(daemons.values());
     List.copyOf(daemons.keySet()).forEach(this::killDaemon);
+    try {
+      for (HaNode daemon : last) {
+        daemon.awaitRounds(Duration.ofSeconds(10)); // they write into the test's directory
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

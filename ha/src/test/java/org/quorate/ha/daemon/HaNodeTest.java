@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.HeldStates;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.Tree;
 import org.quorate.ha.lrm.ShutdownRequest;
@@ -202,6 +203,18 @@ class HaNodeTest {
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
     assertThat(cluster.violations).isEmpty();
     assertThat(cluster.agentRuns).isEmpty();
+  }
+
+  @Test
+  void theStateThatALostHostHeldIsRestoredByAnyOtherNode() throws Exception {
+    write("ha/resources.cfg", "vm: 100\n\tstate disabled\n\nvm: 300\n\tstate disabled\n");
+    HeldStates.hold(files, VM, NODE1);
+    HeldStates.hold(files, ServiceId.parse("vm:300"), FakeCluster.name(3));
+    cluster.start(2);
+    cluster.cutPower(1);
+    Path resources = cluster.etcPve.resolve(HaFiles.RESOURCES);
+    until("the state is back", () -> Files.readString(resources).contains("disabled"));
+    assertThat(resources).hasContent("vm: 100\n\tstate disabled\n\nvm: 300\n\tstate ignored\n");
   }
 
   @Test

@@ -17,6 +17,7 @@ import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.LockStore;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /** By the host's own programs, which do nothing for a guest under HA but ask the HA manager. */
@@ -65,6 +66,14 @@ abstract class HostGuestsContract extends GuestsContract {
         .isEqualTo(RequestedState.STARTED);
     assertThat(guests.running(Set.of(guest))).isEmpty();
     assertThat(etcPve().resolve(HaFiles.RESOURCES)).hasContent(resources);
+  }
+
+  @Test
+  void aRunningGuestWithReplicatedDisksMigrates() throws IOException {
+    Files.writeString(config("node1"), "memory: 96\nscsi0: local-zfs:vm-100-disk-0\n");
+    Guests guests = guests();
+    assertThat(guests.start(guest)).isTrue();
+    assertThat(guests.move(guest, new NodeName("node2"), true)).as("%s", failures).isTrue();
   }
 
   @Test

@@ -137,7 +137,8 @@ public final class HostGuests implements Guests {
     }
     List<String> options = new ArrayList<>(List.of(target.value()));
     if (online) {
-      options.addAll(List.of("--online", "1"));
+      // qm(1) refuses a running guest with local disks without it, replicated ones too.
+      options.addAll(List.of("--online", "1", "--with-local-disks", "1"));
     }
     return call(sid, Work.MIGRATE, options, MOVE_MAX) && isAt(sid, target);
   }

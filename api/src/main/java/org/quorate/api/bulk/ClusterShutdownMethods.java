@@ -1,0 +1,160 @@
+package org.quorate.api.bulk;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.Call;
+import org.quorate.api.Handler;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Request;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.guest.config.Startup;
+import org.quorate.ha.files.ClusterShutdownMark;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.Tree;
+import org.quorate.ha.order.OrderFile;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.config.GuestConfig;
+
+/** The shutdown of the whole cluster, and each node's part in it. */
+public final class ClusterShutdownMethods implements MethodSet {
+  /** Below {@code /nodes/{node}/}. */
+  static final String OF_A_NODE = "quorate/shutdown";
+
+  private static final String POWER = "Sys.PowerMgmt";
+
+  private final NodeGuests guests;
+  private final ClusterShutdownMark mark;
+  private final Supplier<ClusterInfo> cluster;
+  private final Tree tree;
+  private final Function<Request, @Nullable Object> nodes;
+
+  /**
+   * @param nodes asks the node that a request names, this one too
+   */
+  public ClusterShutdownMethods(
+      NodeGuests guests,
+      ClusterShutdownMark mark,
+      Supplier<ClusterInfo> cluster,
+      Tree tree,
+      Function<Request, @Nullable Object> nodes) {
+    this.guests = guests;
+    this.mark = mark;
+    this.cluster = cluster;
+    this.tree = tree;
+    this.nodes = nodes;
+  }
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.POST,
+            "/cluster/quorate/shutdown",
+            "Shut down all guests in the reverse of their start order, then power off all nodes.",
+            options().build(),
+            Permission.on("/", POWER),
+            this::shutDownCluster),
+        ofANode(
+            Verb.PUT,
+            "For a shutdown of the cluster: HA starts no guest on the node for the next 120 s.",
+            Parameters.none(),
+            call -> {
+              mark.set();
+              return null;
+            }),
+        ofANode(
+            Verb.POST,
+            "For a shutdown of the cluster: shut down guests, and leave their HA state as it is.",
+            options().required("vms", Type.LIST, "The guests, by their numbers").build(),
+            this::shutDownGuests),
+        ofANode(
+            Verb.DELETE,
+            "Cancel the node's part in a shutdown of the cluster: HA starts its guests again.",
+            Parameters.none(),
+            call -> {
+              mark.clear();
+              return null;
+            }));
+  }
+
+  private static Parameters.Builder options() {
+    return Parameters.builder()
+        .optional(
+            "timeout",
+            BulkMethods.TIMEOUT,
+            "Seconds until a guest whose 'startup' has no 'down' is stopped (default: 180)")
+        .optional(
+            "max-workers",
+            BulkMethods.WORKERS,
+            "Guests at a time on each node (default: max_workers of datacenter.cfg, else 4)");
+  }
+
+  private static Method ofANode(
+      Verb verb, String description, Parameters parameters, Handler handler) {
+    return new Method(
+        verb,
+        "/nodes/{node}/" + OF_A_NODE,
+        description,
+        parameters,
+        Permission.on("/nodes/{node}", POWER),
+        handler);
+  }
+
+  private Object shutDownCluster(Call call) throws IOException {
+    ClusterShutdown.Inventory inventory = inventory();
+    return call.tasks()
+        .start(
+            "clustershutdown",
+            "",
+            call.user(),
+            log -> new ClusterShutdown(inventory, nodes, call.onward(), log).run(call.all()))
+        .toString();
+  }
+
+  private Object shutDownGuests(Call call) throws IOException {
+    Selection selection = BulkMethods.selection(call, false);
+    int seconds = call.integer("timeout", BulkMethods.SHUTDOWN_SECONDS);
+    mark.set();
+    return call.tasks()
+        .start("stopall", "", call.user(), log -> guests.shutDownDirectly(selection, seconds, log))
+        .toString();
+  }
+
+  private ClusterShutdown.Inventory inventory() throws IOException {
+    ClusterInfo info = cluster.get();
+    SortedMap<NodeName, Boolean> online = new TreeMap<>();
+    info.nodes().forEach(node -> online.put(node.name(), node.member()));
+    online.put(info.node(), true);
+    SortedMap<VmId, NodeName> homes = guests.guests().everywhere();
+    Map<VmId, Startup> startups = new HashMap<>();
+    homes.forEach((vmid, node) -> startups.put(vmid, startup(vmid, node)));
+    OrderFile order = OrderFile.parse(tree.read(OrderFile.PATH).orElse(""));
+    return new ClusterShutdown.Inventory(info.node(), online, homes, startups, order.rules());
+  }
+
+  /** The guest's own node warns of an option that cannot be read. */
+  private Startup startup(VmId vmid, NodeName node) {
+    try {
+      return tree.read(HaFiles.guestPath(NodeGuests.service(vmid), node))
+          .flatMap(text -> GuestConfig.parse(text).get("startup"))
+          .map(Startup::parse)
+          .orElse(Startup.UNSAID);
+    } catch (IOException | InvalidInput unreadable) {
+      return Startup.UNSAID;
+    }
+  }
+}

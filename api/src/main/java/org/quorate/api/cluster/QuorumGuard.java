@@ -1,0 +1,102 @@
+package org.quorate.api.cluster;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.quorate.api.ApiException;
+import org.quorate.api.cluster.witness.WitnessVote;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.Tree;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.model.NodeName;
+
+/**
+ * Writes every change of a running cluster's corosync.conf, and refuses one after which the nodes
+ * that are online have no quorum. A witness counts only if it votes now and is kept.
+ *
+ * <p>Two changes cannot be made without losing quorum for a while: adding a node that votes before
+ * it has joined, when no other node is missing, and any change while quorum rests on 'pvecm
+ * expected'. They are allowed unless HA guests would be killed.
+ */
+final class QuorumGuard {
+  private final ClusterFiles files;
+  private final ClusterState state;
+  private final BooleanSupplier witnessVotes;
+
+  QuorumGuard(ClusterFiles files, ClusterState state) {
+    this(files, state, () -> WitnessVote.ofThisNode().orElse(false));
+  }
+
+  QuorumGuard(ClusterFiles files, ClusterState state, BooleanSupplier witnessVotes) {
+    this.files = files;
+    this.state = state;
+    this.witnessVotes = witnessVotes;
+  }
+
+  /**
+   * Replaces the shared configuration. Call it with the configuration's lock held.
+   *
+   * @return a warning if quorum is lost for a while
+   * @throws ApiException if the change is refused; nothing was written then
+   */
+  Optional<String> write(CorosyncConf changed) throws IOException {
+    Optional<String> warning = check(files.conf().orElse(changed), changed);
+    files.writeShared(changed);
+    return warning;
+  }
+
+  private Optional<String> check(CorosyncConf before, CorosyncConf after) throws IOException {
+    List<NodeName> online =
+        state.now().nodes().stream().filter(ClusterNode::member).map(ClusterNode::name).toList();
+    Votes votes = Votes.of(after);
+    if (votes.isQuorate(online, false)) {
+      return Optional.empty();
+    }
+    boolean voting = before.deviceVotes() > 0 && witnessVotes.getAsBoolean();
+    boolean counted = voting && before.witness().equals(after.witness());
+    if (votes.isQuorate(online, counted)) {
+      return Optional.empty();
+    }
+    String loss =
+        "the nodes that are online (%s) would have %d of the %d votes needed for quorum"
+            .formatted(names(online), votes.count(online, counted), votes.quorum());
+    List<NodeName> offline =
+        before.nodes().stream().map(ConfNode::name).filter(n -> !online.contains(n)).toList();
+    boolean overridden = !Votes.of(before).isQuorate(online, voting);
+    if (!offline.isEmpty() && !overridden) {
+      throw ApiException.failed(
+          ("cannot change the cluster's votes: %s. Bring %s back first; remove a node that is gone"
+                  + " for good with 'pvecm delnode %s'")
+              .formatted(loss, names(offline), offline.getFirst()));
+    }
+    if (hasHaGuests(online)) {
+      throw ApiException.failed(
+          "cannot change the cluster's votes: "
+              + loss
+              + ", and would lose their HA guests. Run 'ha-manager crm-command disarm-ha freeze'"
+              + " first");
+    }
+    return Optional.of(
+        overridden
+            ? "the change resets the expected votes: run 'pvecm expected %d' again to keep quorum"
+                .formatted(votes.count(online, false))
+            : "the cluster has no quorum until the new node has joined");
+  }
+
+  private boolean hasHaGuests(List<NodeName> online) throws IOException {
+    try (Tree tree = new Tree(files.etcPve(), Tree.LIMIT)) {
+      ManagerStatus status = new HaFiles(tree).managerStatus();
+      return !status.isDisarmed() && online.stream().anyMatch(node -> status.active(node) > 0);
+    }
+  }
+
+  private static String names(List<NodeName> nodes) {
+    return nodes.stream().map(NodeName::value).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,36 @@
+package org.quorate.api.ha;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.quorate.api.ApiException;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Verb;
+import org.quorate.ha.watchdog.DrillRequests;
+
+/** Hands the request for a watchdog drill to this node's quorate-ha. */
+public record WatchdogDrillMethods(DrillRequests requests) implements MethodSet {
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.POST,
+            "/nodes/{node}/quorate/watchdog-drill",
+            "Let the watchdog reset a node that runs no guests.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            call -> drill()));
+  }
+
+  private Object drill() {
+    try {
+      DrillRequests.Armed armed = requests.request();
+      return Map.of("watchdog", armed.watchdog(), "reset-within-ms", armed.resetWithinMs());
+    } catch (IOException refused) {
+      throw ApiException.failed(String.valueOf(refused.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package org.quorate.fencing.watchdog;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * Chooses among a host's watchdogs when no device is configured: the one of the named module, else
+ * softdog. A hardware driver that udev happened to load is used only if there is neither, for
+ * nothing tells whether its board really resets. Source: sysfs-class-watchdog in the kernel's ABI
+ * documentation.
+ *
+ * @param sys {@code /sys}
+ * @param dev {@code /dev}
+ * @param module {@code WATCHDOG_MODULE} of {@code /etc/default/pve-ha-manager}; may be empty
+ */
+public record WatchdogChoice(Path sys, Path dev, String module) {
+  private static final String SOFTDOG = "softdog";
+  private static final String SOFTDOG_IDENTITY = "Software Watchdog";
+
+  /** It is not in the class, and registers as /dev/watchdog or not at all. */
+  private static final String IPMI = "ipmi_watchdog";
+
+  private static final String FIRST = "watchdog0";
+
+  /**
+   * The choice.
+   *
+   * @param warning what the administrator should know about it
+   */
+  public record Chosen(Path device, Optional<String> warning) {}
+
+  /**
+   * The choice on this host.
+   *
+   * @param device {@code /dev/watchdog}
+   */
+  public static WatchdogChoice ofThisHost(Path device) {
+    return new WatchdogChoice(
+        Path.of("/sys"),
+        device.resolveSibling(""),
+        System.getenv().getOrDefault("WATCHDOG_MODULE", "").strip());
+  }
+
+  /** Looks at the drivers that are loaded now. */
+  public Chosen choose() {
+    Path legacy = dev.resolve("watchdog");
+    Path first = sys.resolve("class/watchdog").resolve(FIRST);
+    if (shows(first, "nowayout", "1") && shows(first, "state", "active")) {
+      return new Chosen(legacy, Optional.empty()); // it resets the host unless it is fed on
+    }
+    if (normal(module).equals(IPMI) && hasIpmi() && !Files.exists(first) && Files.exists(legacy)) {
+      return new Chosen(legacy, Optional.empty());
+    }
+    Optional<Path> named = module.isEmpty() ? Optional.empty() : find(this::isNamed);
+    if (named.isPresent()) {
+      return new Chosen(named.get(), Optional.empty());
+    }
+    Optional<Path> softdog = find(entry -> shows(entry, "identity", SOFTDOG_IDENTITY));
+    Path device = softdog.orElse(legacy);
+    if (!module.isEmpty()) {
+      return new Chosen(
+          device,
+          Optional.of(
+              ("WATCHDOG_MODULE in /etc/default/pve-ha-manager is '%s', which provides no watchdog"
+                      + " here: %s is used instead. See 'dmesg' and 'wdctl'")
+                  .formatted(module, softdog.isPresent() ? SOFTDOG : legacy)));
+    }
+    boolean unchosen = softdog.isEmpty() && find(entry -> true).isPresent();
+    return new Chosen(
+        device,
+        unchosen
+            ? Optional.of(
+                "softdog is not loaded: %s is used, whose driver nobody chose. Name it as"
+                        .formatted(legacy)
+                    + " WATCHDOG_MODULE in /etc/default/pve-ha-manager")
+            : Optional.empty());
+  }
+
+  private boolean isNamed(Path entry) {
+    if (normal(module).equals(SOFTDOG)) {
+      return shows(entry, "identity", SOFTDOG_IDENTITY);
+    }
+    return Stream.of(
+            read(entry.resolve("identity")),
+            target(entry.resolve("device/driver/module")),
+            target(entry.resolve("device/driver")))
+        .flatMap(Optional::stream)
+        .anyMatch(name -> normal(name).equals(normal(module)));
+  }
+
+  private Optional<Path> find(Predicate<Path> wanted) {
+    return entries().stream()
+        .filter(wanted)
+        .map(entry -> String.valueOf(entry.getFileName()))
+        .filter(name -> Files.exists(dev.resolve(name)))
+        // The name that earlier versions armed, so that an upgrade is no change of the driver.
+        .map(name -> dev.resolve(name.equals(FIRST) && !hasIpmi() ? "watchdog" : name))
+        .findFirst();
+  }
+
+  private List<Path> entries() {
+    try (Stream<Path> all = Files.list(sys.resolve("class/watchdog"))) {
+      return all.sorted().toList();
+    } catch (IOException notShown) {
+      return List.of();
+    }
+  }
+
+  private boolean hasIpmi() {
+    return Files.exists(sys.resolve("module").resolve(IPMI));
+  }
+
+  /** The kernel makes no difference between '-' and '_' in a module's name. */
+  private static String normal(String name) {
+    return name.replace('-', '_').toLowerCase(Locale.ROOT);
+  }
+
+  private static boolean shows(Path entry, String file, String value) {
+    return read(entry.resolve(file)).filter(value::equals).isPresent();
+  }
+
+  private static Optional<String> read(Path file) {
+    try {
+      return Optional.of(ReadLimit.DEFAULT.readString(file).strip());
+    } catch (IOException notShown) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> target(Path link) {
+    try {
+      return Optional.of(String.valueOf(Files.readSymbolicLink(link).getFileName()));
+    } catch (IOException none) {
+      return Optional.empty();
+    }
+  }
+}

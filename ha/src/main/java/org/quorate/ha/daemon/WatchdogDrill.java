@@ -1,0 +1,148 @@
+package org.quorate.ha.daemon;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import org.quorate.ha.guestcalls.GuestProcesses;
+import org.quorate.ha.guestcalls.Guests;
+import org.quorate.ha.profile.ProfileSettings;
+import org.quorate.ha.shutdown.ShutdownView;
+import org.quorate.ha.watch.Rounds;
+import org.quorate.ha.watchdog.DrillRequests;
+import org.quorate.ha.watchdog.Terms;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the watchdog of a node without guests fire once, on request. The managers release their
+ * locks first, so that no other node fences this one and the reset is the watchdog's own.
+ */
+final class WatchdogDrill implements Rounds.Round {
+  private static final Logger LOG = LoggerFactory.getLogger("drill");
+  private static final Duration LOOK = Duration.ofSeconds(1);
+
+  /** A watchdog that is later than this has failed the drill. */
+  private static final long MARGIN_MS = 15_000;
+
+  /** What the drill does to the daemon and its host. */
+  interface Daemon {
+    /** Writes the host's dirty pages to its disks. */
+    void sync() throws InterruptedException;
+
+    /** Ends this process so that the service manager starts it again. */
+    void restart();
+  }
+
+  private final Node node;
+  private final DrillRequests requests;
+  private final GuestProcesses processes;
+  private final Guests guests;
+  private final ShutdownPeers peers;
+  private final Callable<Boolean> endManagers;
+  private final Daemon daemon;
+
+  /** When the running drill has failed; empty while there is none. */
+  private OptionalLong failedAtMs = OptionalLong.empty();
+
+  /**
+   * @param endManagers ends CRM and LRM for good; returns whether they ended in order
+   */
+  WatchdogDrill(
+      Node node,
+      HaSettings settings,
+      Guests guests,
+      ShutdownPeers peers,
+      Callable<Boolean> endManagers,
+      Daemon daemon) {
+    this.node = node;
+    this.requests = new DrillRequests(settings.run(), node.monotonicMs());
+    this.processes = GuestProcesses.of(settings.guestRun());
+    this.guests = guests;
+    this.peers = peers;
+    this.endManagers = endManagers;
+    this.daemon = daemon;
+  }
+
+  @Override
+  public Duration run() throws Exception {
+    if (failedAtMs.isPresent() && node.monotonicMs().getAsLong() >= failedAtMs.getAsLong()) {
+      giveUp();
+    }
+    OptionalLong request = requests.take();
+    if (request.isPresent()) {
+      Optional<String> obstacle = obstacle();
+      if (obstacle.isPresent()) {
+        requests.refuse(request.getAsLong(), obstacle.get());
+      } else {
+        begin(request.getAsLong());
+      }
+    }
+    return LOOK;
+  }
+
+  private Optional<String> obstacle() throws IOException {
+    String self = "node '" + node.self() + "'";
+    Optional<String> driver = node.watchdog().terms().map(Terms::driver);
+    Optional<ShutdownView> view = peers.view().filter(ShutdownView::quorate);
+    if (failedAtMs.isPresent()) {
+      return Optional.of("a drill is already running on " + self);
+    }
+    if (view.isEmpty() || driver.isEmpty()) {
+      return Optional.of(self + " is not in a quorate cluster. See 'pvecm status'");
+    }
+    if (driver.get().equals(ProfileSettings.WATCHDOG_NONE)) {
+      return Optional.of("/etc/pve/quorate.cfg says watchdog=none");
+    }
+    if (processes.anyGuest()
+        || guests.anyStartUnderWay()
+        || view.get().withHaGuests().contains(node.self())) {
+      return Optional.of(self + " has running guests. Migrate them or shut them down first");
+    }
+    return view.get().othersTakeOver()
+        ? Optional.empty()
+        : Optional.of("the other nodes would lose quorum without " + self + ". See 'pvecm status'");
+  }
+
+  private void begin(long id) throws Exception {
+    DrillRequests.Armed armed;
+    try {
+      if (!endManagers.call()) {
+        throw new IOException("the HA managers did not release their locks");
+      }
+      node.cluster().log("watchdog drill: node " + node.self() + " is about to be reset");
+      daemon.sync();
+      if (processes.anyGuest()) {
+        throw new IOException("a guest was started on node '" + node.self() + "' meanwhile");
+      }
+      armed = node.watchdog().beginDrill();
+    } catch (IOException failed) {
+      try {
+        requests.refuse(id, String.valueOf(failed.getMessage()));
+      } finally {
+        daemon.restart();
+      }
+      return;
+    }
+    failedAtMs =
+        OptionalLong.of(node.monotonicMs().getAsLong() + armed.resetWithinMs() + MARGIN_MS);
+    LOG.warn("{} is no longer fed: reset within {} ms", armed.watchdog(), armed.resetWithinMs());
+    requests.confirm(id, armed);
+  }
+
+  private void giveUp() throws IOException {
+    String line =
+        ("watchdog drill failed: %s did not reset node %s. HA is not safe there: choose another"
+                + " watchdog with WATCHDOG_MODULE in /etc/default/pve-ha-manager")
+            .formatted(node.watchdog().state().driver(), node.self());
+    LOG.error("{}", line);
+    node.cluster().log(line);
+    failedAtMs = OptionalLong.empty();
+    try {
+      node.watchdog().endDrill();
+    } finally {
+      daemon.restart();
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package org.quorate.ha.guestcalls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.ServiceId;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * Estimates how long the kernel needs to end this node's HA guests after SIGKILL. A process has
+ * ended only when its memory is freed, and its files are closed only after that.
+ *
+ * @param guests guests' pid files: {@code /run/qemu-server}
+ * @param proc {@code /proc}
+ */
+public record GuestMemory(Path guests, Path proc) {
+  /** Measured: processor time to free a GiB in 4 KiB pages. */
+  private static final long SMALL_PAGES_MS_PER_GIB = 110;
+
+  /** The same in transparent huge pages. */
+  private static final long HUGE_PAGES_MS_PER_GIB = 4;
+
+  private static final long KIB_PER_GIB = 1L << 20;
+
+  /**
+   * The time for the largest of these guests; the kernel frees several at once. Counting the small
+   * pages of one process would walk its page tables, so those of the host bound them.
+   */
+  public long freeingMs(Iterable<ServiceId> services) {
+    long largestKib = 0;
+    for (ServiceId service : services) {
+      String pid = read(guests.resolve(service.name() + ".pid")).strip();
+      if (pid.matches("[1-9][0-9]{0,9}")) {
+        largestKib = Math.max(largestKib, kib(read(proc.resolve(pid).resolve("status")), "VmRSS"));
+      }
+    }
+    String host = read(proc.resolve("meminfo"));
+    long smallKib =
+        kib(host, "AnonPages")
+            - kib(host, "AnonHugePages")
+            + kib(host, "Shmem")
+            - kib(host, "ShmemHugePages");
+    long small = Math.clamp(smallKib, 0, largestKib);
+    return (small * SMALL_PAGES_MS_PER_GIB + (largestKib - small) * HUGE_PAGES_MS_PER_GIB)
+        / KIB_PER_GIB;
+  }
+
+  private static long kib(String text, String field) {
+    Matcher line = Pattern.compile("(?m)^" + field + ":\\s+([0-9]{1,15}) kB$").matcher(text);
+    return line.find() ? Long.parseLong(line.group(1)) : 0;
+  }
+
+  private static String read(Path file) {
+    try {
+      return ReadLimit.DEFAULT.readString(file);
+    } catch (IOException gone) {
+      return "";
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package org.quorate.ha.watchdog;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * How root asks this node's quorate-ha for a watchdog drill: two files in {@code /run/quorate}, so
+ * that it also works without quorate-api. Whoever removes the request owns it, the daemon to carry
+ * it out or the caller to withdraw it.
+ */
+public final class DrillRequests {
+  /** An older request was left by a caller that died: it must not reset the host later. */
+  private static final long REQUEST_LIFETIME_MS = 8_000;
+
+  /** The daemon releases its locks and flushes the disks before it answers. */
+  private static final long ANSWER_MS = 25_000;
+
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final String ARMED = "armed";
+
+  /**
+   * The watchdog is armed and has been fed for the last time.
+   *
+   * @param watchdog its device and driver
+   */
+  public record Armed(String watchdog, long resetWithinMs) {}
+
+  private final Path request;
+  private final Path answer;
+  private final LongSupplier bootMs;
+
+  /**
+   * @param run {@code /run/quorate}
+   * @param bootMs milliseconds since boot
+   */
+  public DrillRequests(Path run, LongSupplier bootMs) {
+    this.request = run.resolve("ha-drill");
+    this.answer = run.resolve("ha-drill-answer");
+    this.bootMs = bootMs;
+  }
+
+  /**
+   * Asks for a drill and waits for the answer.
+   *
+   * @throws IOException if it is refused, or its outcome is unknown; the message says which
+   */
+  public Armed request() throws IOException {
+    long id = bootMs.getAsLong();
+    write(request, id + "\n");
+    try {
+      while (true) {
+        Optional<Armed> armed = answerTo(id);
+        if (armed.isPresent()) {
+          return armed.get();
+        }
+        long waitedMs = bootMs.getAsLong() - id;
+        if (waitedMs > REQUEST_LIFETIME_MS && Files.deleteIfExists(request)) {
+          throw new IOException(
+              "no watchdog drill: quorate-ha does not answer. See 'systemctl status quorate-ha'");
+        }
+        if (waitedMs > ANSWER_MS) {
+          throw new IOException(
+              "quorate-ha took the request for a watchdog drill and has not answered: the node may"
+                  + " still be reset. See 'journalctl -u quorate-ha'");
+        }
+        Thread.sleep(POLL);
+      }
+    } catch (InterruptedException stop) {
+      Files.deleteIfExists(request);
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted: the node may still be reset");
+    }
+  }
+
+  private Optional<Armed> answerTo(long id) throws IOException {
+    List<String> lines = read(answer).lines().toList();
+    if (lines.size() < 3 || !lines.getFirst().equals(Long.toString(id))) {
+      return Optional.empty();
+    }
+    if (!lines.get(1).equals(ARMED)) {
+      throw new IOException("no watchdog drill: " + lines.get(2));
+    }
+    return Optional.of(new Armed(lines.get(2), Long.parseLong(lines.getLast())));
+  }
+
+  /** For the daemon: takes the pending request, and returns its id. */
+  public OptionalLong take() throws IOException {
+    String text = Files.exists(request) ? read(request).strip() : "";
+    boolean taken =
+        text.matches("[0-9]{1,15}")
+            && Files.deleteIfExists(request)
+            && bootMs.getAsLong() - Long.parseLong(text) <= REQUEST_LIFETIME_MS;
+    return taken ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
+  }
+
+  /** For the daemon: the drill has begun. */
+  public void confirm(long id, Armed armed) throws IOException {
+    write(answer, id + "\n" + ARMED + "\n" + armed.watchdog() + "\n" + armed.resetWithinMs());
+  }
+
+  /** For the daemon: nothing was armed. */
+  public void refuse(long id, String why) throws IOException {
+    write(answer, id + "\nrefused\n" + why.replace('\n', ' '));
+  }
+
+  private static String read(Path file) throws IOException {
+    try {
+      return ReadLimit.DEFAULT.readString(file);
+    } catch (NoSuchFileException none) {
+      return "";
+    }
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
+    Files.createDirectories(file.toAbsolutePath().getParent());
+    Files.writeString(fresh, text);
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+}
