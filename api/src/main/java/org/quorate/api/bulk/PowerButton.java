@@ -15,9 +15,10 @@ record PowerButton(Guests guests, VmId vmid, int seconds, boolean force, TaskLog
     log.line("VM " + vmid + ": power button pressed, it has " + seconds + " s");
     long began = System.nanoTime();
     Duration left = Duration.ofSeconds(seconds);
+    boolean orderly;
     while (true) {
       try {
-        guests.shutdown(vmid, left, force, true, new GuestLines(log, vmid));
+        orderly = guests.shutdown(vmid, left, force, true, new GuestLines(log, vmid));
         break;
       } catch (Refused busy) {
         // Another operation is at work on it. That may end in time, or the guest may move away.
@@ -26,13 +27,14 @@ record PowerButton(Guests guests, VmId vmid, int seconds, boolean force, TaskLog
           throw busy;
         }
         if (!guests.running(vmid)) {
-          break;
+          log.line("VM " + vmid + " no longer runs on this node");
+          return;
         }
         Thread.sleep(RETRY);
       }
     }
     long took = Duration.ofNanos(System.nanoTime() - began).toSeconds();
-    if (took >= seconds && seconds > 0) {
+    if (!orderly) {
       log.warn("VM " + vmid + " did not shut down within " + seconds + " s: ended by force");
     } else {
       log.line("VM " + vmid + ": shut down after " + took + " s");
