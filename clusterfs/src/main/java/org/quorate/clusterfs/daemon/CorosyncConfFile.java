@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.CorosyncConfRule;
 import org.quorate.corosync.conf.CorosyncText;
@@ -38,6 +39,12 @@ final class CorosyncConfFile implements AutoCloseable {
   /** After that Corosync has its reasons, which its log names. */
   private static final int RELOADS = 3;
 
+  /** A file that cannot be written, on a full disk for example, is tried again after this time. */
+  private static final Duration RETRY = Duration.ofSeconds(5);
+
+  /** The number of the newest command; only that one is tried again. */
+  private final AtomicLong commands = new AtomicLong();
+
   private final Path file;
   private final CorosyncProgram corosync;
   private final Runnable reloaded;
@@ -60,7 +67,25 @@ final class CorosyncConfFile implements AutoCloseable {
   }
 
   void follow(Command.WriteCorosyncConf command) {
-    thread.execute(() -> surely("written", () -> carryOut(command)));
+    long number = commands.incrementAndGet();
+    thread.execute(() -> attempt(command, number, true));
+  }
+
+  private void attempt(Command.WriteCorosyncConf command, long number, boolean first) {
+    if (!first && number != commands.get()) {
+      return;
+    }
+    try {
+      carryOut(command);
+    } catch (IOException failed) {
+      if (first) {
+        LOG.error("{} cannot be written, and is tried again: {}", file, failed.getMessage());
+      }
+      var unused =
+          thread.schedule(() -> attempt(command, number, false), RETRY.toMillis(), MILLISECONDS);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void surely(String done, Work work) {
@@ -153,6 +178,9 @@ final class CorosyncConfFile implements AutoCloseable {
         out.write(bytes);
       }
       out.force(true);
+    } catch (IOException failed) {
+      Files.deleteIfExists(fresh);
+      throw failed;
     }
     Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
     return fresh;

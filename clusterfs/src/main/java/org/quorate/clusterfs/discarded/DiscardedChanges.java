@@ -99,6 +99,9 @@ public final class DiscardedChanges {
       removeOld(now);
     } catch (IOException failed) {
       LOG.error("{} discarded by a merge cannot be kept in {}", many, directory, failed);
+      announce.accept(
+          "%s of this node discarded by a merge could not be saved in %s: %s"
+              .formatted(many, directory, failed.getMessage()));
     }
   }
 

@@ -6,9 +6,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConfig.JournalMode;
 import org.sqlite.SQLiteConfig.SynchronousMode;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
+import org.sqlite.SQLiteOpenMode;
 
 /** Opens databases of this program's own: only root may read them, and readers never wait. */
 public final class PrivateDatabase {
@@ -35,8 +39,42 @@ public final class PrivateDatabase {
     return config.createConnection("jdbc:sqlite:" + file);
   }
 
+  /** Opens an existing file for this connection alone, which needs no index file. */
+  static Connection openExclusively(Path file, SynchronousMode synchronous, int busyMillis)
+      throws SQLException {
+    SQLiteConfig config = new SQLiteConfig();
+    config.resetOpenMode(SQLiteOpenMode.CREATE);
+    config.setBusyTimeout(busyMillis);
+    config.setGetGeneratedKeys(false);
+    Connection connection = config.createConnection("jdbc:sqlite:" + file);
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("PRAGMA locking_mode = EXCLUSIVE"); // must precede the first access
+      statement.execute("PRAGMA journal_mode = WAL");
+      statement.execute("PRAGMA synchronous = " + synchronous.getValue());
+      return connection;
+    } catch (SQLException failure) {
+      close(connection, failure);
+      throw failure;
+    }
+  }
+
+  /** Whether a file could not be created, read or written; its content may be intact. */
+  public static boolean isDiskFailure(SQLException failure) {
+    int code = failure.getErrorCode() & 0xFF; // without the extension
+    return code == SQLiteErrorCode.SQLITE_FULL.code
+        || code == SQLiteErrorCode.SQLITE_IOERR.code
+        || code == SQLiteErrorCode.SQLITE_CANTOPEN.code;
+  }
+
+  /** Whether a file could not grow. */
+  static boolean isOutOfSpace(SQLException failure) {
+    return failure instanceof SQLiteException sqlite
+        && (sqlite.getResultCode() == SQLiteErrorCode.SQLITE_FULL
+            || sqlite.getResultCode() == SQLiteErrorCode.SQLITE_IOERR_SHMSIZE);
+  }
+
   /** Closes one that cannot be used; what fails then goes along with its cause. */
-  static void close(Connection connection, Exception cause) {
+  public static void close(Connection connection, Exception cause) {
     try {
       connection.close();
     } catch (SQLException second) {

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,22 @@ class CorosyncConfFileTest {
       file.follow(new Command.WriteCorosyncConf(("\ufeff" + text(5)).getBytes(UTF_8), 5, true));
       await().until(() -> reloads.get() == 1);
       assertThat(conf).as("without the mark that Corosync refuses").hasContent(text(5));
+    }
+  }
+
+  @Test
+  void aFileThatFoundNoSpaceIsWrittenLater() throws IOException {
+    Path conf = dir.resolve("corosync.conf");
+    Files.writeString(conf, text(3));
+    Files.createSymbolicLink(dir.resolve("corosync.conf.new"), Path.of("/dev/full"));
+    try (CorosyncConfFile file =
+        new CorosyncConfFile(
+            conf,
+            new CorosyncProgram(List.of("true"), List.of("true"), () -> 0),
+            reloads::incrementAndGet)) {
+      file.follow(version(4, false)); // the first attempt fails, and removes what it began
+      await().atMost(Duration.ofSeconds(30)).until(() -> reloads.get() == 1);
+      assertThat(conf).hasContent(text(4));
     }
   }
 

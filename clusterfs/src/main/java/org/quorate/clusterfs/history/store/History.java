@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,13 +22,14 @@ import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.history.Caller;
 import org.quorate.clusterfs.history.Revision;
 import org.quorate.clusterfs.history.Revisions;
+import org.quorate.clusterfs.sqlite.PrivateDatabase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Records changes in a thread of its own and answers from what is recorded. Nothing that happens
  * here, a full disk or a damaged file, reaches who changes files: it is logged as an error, and the
- * history is off until the daemon's next start.
+ * history is off until its file can be opened again.
  */
 public final class History implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(History.class);
@@ -47,6 +49,9 @@ public final class History implements AutoCloseable {
   private static final long GATHER_MILLIS = 250;
 
   private static final long ANSWER_LIMIT_MILLIS = 5000;
+
+  /** After a failure, such as a full disk, the file is opened again at this interval. */
+  private static final long REOPEN_MILLIS = 10_000;
 
   private sealed interface Item {}
 
@@ -130,14 +135,17 @@ public final class History implements AutoCloseable {
   // ---- the thread
 
   private void run() {
-    try (HistoryStore store = openOrBeginAnew()) {
+    try {
       while (!stopping) {
-        round(store);
+        recordUntilFailure();
+        refuseAll();
+        if (!stopping) {
+          Thread.sleep(REOPEN_MILLIS);
+        }
       }
-      store.add(revisions.all());
-    } catch (IOException | RuntimeException failed) {
-      LOG.error("changes are no longer recorded in the history {}", file, failed);
-      off = String.valueOf(failed.getMessage());
+    } catch (RuntimeException bug) {
+      LOG.error("changes are no longer recorded in the history {}", file, bug);
+      off = String.valueOf(bug.getMessage());
     } catch (InterruptedException stop) {
       LOG.debug("the history was stopped");
     }
@@ -145,10 +153,32 @@ public final class History implements AutoCloseable {
     refuseAll();
   }
 
+  private void recordUntilFailure() throws InterruptedException {
+    try (HistoryStore store = openOrBeginAnew()) {
+      if (off != null) {
+        LOG.info("changes are recorded in the history {} again", file);
+        off = null;
+      }
+      while (!stopping) {
+        round(store);
+      }
+      store.add(revisions.all());
+    } catch (IOException failed) {
+      if (off == null) {
+        LOG.error("changes are not recorded in the history for now: {}", failed.getMessage());
+      }
+      off = String.valueOf(failed.getMessage());
+    }
+  }
+
   private HistoryStore openOrBeginAnew() throws IOException {
     try {
       return new HistoryStore(file, limits);
     } catch (IOException damaged) {
+      if (!(damaged.getCause() instanceof SQLException cause)
+          || PrivateDatabase.isDiskFailure(cause)) {
+        throw damaged; // a full disk says nothing about the file's content
+      }
       Path aside = file.resolveSibling(file.getFileName() + ".damaged");
       LOG.error("the history cannot be read: it begins anew, the old is {}", aside, damaged);
       Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
@@ -205,8 +235,10 @@ public final class History implements AutoCloseable {
     List<Item> left = new ArrayList<>();
     queue.drainTo(left);
     for (Item item : left) {
-      if (item instanceof Asked<?> asked) {
-        asked.answer().completeExceptionally(new IOException("the history is off: " + off));
+      switch (item) {
+        case Asked<?> asked ->
+            asked.answer().completeExceptionally(new IOException("the history is off: " + off));
+        case Happened happened -> queuedBytes.addAndGet(-happened.bytes());
       }
     }
   }

@@ -87,6 +87,10 @@ final class HistoryStore implements AutoCloseable {
     this.limits = limits;
     try {
       connection = PrivateDatabase.open(file, SynchronousMode.NORMAL, BUSY_TIMEOUT_MILLIS);
+    } catch (SQLException failure) {
+      throw failed("cannot open", failure);
+    }
+    try {
       try (Statement statement = connection.createStatement()) {
         for (String part : SCHEMA) {
           statement.execute(part);
@@ -114,6 +118,8 @@ final class HistoryStore implements AutoCloseable {
                   + " ORDER BY number DESC LIMIT 1 OFFSET ?2)");
       dropEldest = drop("number IN (SELECT number FROM change ORDER BY number LIMIT ?)");
     } catch (SQLException failure) {
+      PrivateDatabase.close(connection, failure);
+      compression.close();
       throw failed("cannot open", failure);
     }
   }
