@@ -196,6 +196,11 @@ public final class ClusterFsClient implements ClusterDaemon {
     }
   }
 
+  /** Free space for this node's database; empty when the daemon does not know it. */
+  public Optional<DatabaseSpace> space() throws IOException {
+    return DatabaseSpace.of(ask(op("stats")).path("space"));
+  }
+
   private static byte[] decoded(String base64) throws IOException {
     try {
       return Base64.getDecoder().decode(base64);

@@ -25,6 +25,8 @@ import org.quorate.model.Quoted;
  *     threads have the priority Corosync has
  * @param ipc {@code quorate.clusterfs.ipc}: {@code on} or {@code off}, whether programs are
  *     answered that look for pmxcfs over libqb
+ * @param reserve {@code quorate.clusterfs.reserve}: {@code on} or {@code off}, whether the database
+ *     holds disk space for the time when its file system is full
  */
 record ClusterFsSettings(
     Path mountPoint,
@@ -35,7 +37,8 @@ record ClusterFsSettings(
     Path socket,
     Path hostname,
     boolean realTime,
-    boolean ipc) {
+    boolean ipc,
+    boolean reserve) {
   static final String PREFIX = "quorate.clusterfs.";
 
   static ClusterFsSettings from(Properties properties) throws CannotStart {
@@ -49,7 +52,8 @@ record ClusterFsSettings(
         path(properties, "socket", ClusterFsClient.SOCKET.toString()),
         path(properties, "hostname", "/proc/sys/kernel/hostname"),
         switchedOn(properties, "realtime"),
-        switchedOn(properties, "ipc"));
+        switchedOn(properties, "ipc"),
+        switchedOn(properties, "reserve"));
   }
 
   private static SqliteStore.Durability durability(String word) throws CannotStart {

@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
@@ -16,7 +18,12 @@ import org.quorate.clusterfs.history.store.Stored;
 import org.quorate.clusterfs.socket.NodeRecords;
 
 /** The node's own records, in the socket's words. */
-record Records(History history, DiscardedChanges discardedChanges, WriteMeter meter, Names names)
+record Records(
+    History history,
+    DiscardedChanges discardedChanges,
+    WriteMeter meter,
+    Supplier<Optional<DatabaseSpace>> latestSpace,
+    Names names)
     implements NodeRecords {
   /** Names a node by its id. */
   interface Names {
@@ -47,6 +54,11 @@ record Records(History history, DiscardedChanges discardedChanges, WriteMeter me
   @Override
   public WriteFigures figures() {
     return meter.figures();
+  }
+
+  @Override
+  public Optional<DatabaseSpace> space() {
+    return latestSpace.get();
   }
 
   private HistoryEntry entry(Stored stored) {

@@ -1,10 +1,12 @@
 package org.quorate.clusterfs.daemon;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +14,12 @@ import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.DiscardedFile;
 import org.quorate.clusterfs.FileChange;
+import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.Identity;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.View;
+import org.quorate.clusterfs.client.DatabaseSpace;
+import org.quorate.clusterfs.client.Lines;
 import org.quorate.clusterfs.cpg.CorosyncTies;
 import org.quorate.clusterfs.discarded.DiscardedChanges;
 import org.quorate.clusterfs.epoch.Rules;
@@ -25,6 +30,7 @@ import org.quorate.clusterfs.history.store.HistoryLimits;
 import org.quorate.clusterfs.ipc.IpcService;
 import org.quorate.clusterfs.machine.ClusterFs;
 import org.quorate.clusterfs.socket.ClusterFsSocket;
+import org.quorate.clusterfs.space.SpaceMonitor;
 import org.quorate.clusterfs.sqlite.SqliteStore;
 import org.quorate.model.InvalidInput;
 import org.slf4j.Logger;
@@ -115,6 +121,8 @@ final class Serving implements AutoCloseable {
 
   /** Opens the sockets, turns to Corosync and begins to work. */
   void start(FuseMount mount) throws IOException {
+    Optional<SpaceMonitor> space = spaceMonitor();
+    space.ifPresent(SpaceMonitor::start);
     History history = opened(History.open(settings.history(), HistoryLimits.USUAL));
     DatabaseCopies copies =
         opened(new DatabaseCopies(settings.copies(), store::snapshot, InstantSource.system()));
@@ -130,7 +138,9 @@ final class Serving implements AutoCloseable {
       ties = opened(new CorosyncTies(engine, identity));
       cluster = Cluster.of(ties);
     }
-    Records records = new Records(history, discarded, meter, this::name);
+    Records records =
+        new Records(
+            history, discarded, meter, () -> space.flatMap(SpaceMonitor::latest), this::name);
     ClusterFsSocket socket =
         opened(ClusterFsSocket.listen(settings.socket(), engine, records, authors));
     engine.start(
@@ -149,6 +159,27 @@ final class Serving implements AutoCloseable {
     }
     if (settings.realTime()) {
       RealTime.raise();
+    }
+  }
+
+  private Optional<SpaceMonitor> spaceMonitor() {
+    Path directory = Objects.requireNonNull(settings.database().getParent());
+    try {
+      return Optional.of(
+          opened(
+              new SpaceMonitor(
+                  store, directory, settings.reserve(), this::warnCluster, this::publish)));
+    } catch (IOException failed) {
+      LOG.warn("free space in {} is not monitored or reserved: {}", directory, failed.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private void publish(DatabaseSpace space) {
+    try {
+      engine.statusSet(DatabaseSpace.STATUS_KEY, Lines.bytes(space.json()));
+    } catch (FsException stopping) {
+      LOG.debug("the free space was not published: {}", stopping.getMessage());
     }
   }
 

@@ -3,6 +3,7 @@ package org.quorate.clusterfs.socket;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
@@ -23,4 +24,7 @@ public interface NodeRecords {
   List<DiscardedMerge> discarded() throws IOException;
 
   WriteFigures figures();
+
+  /** Free space for the database; empty when it is not known. */
+  Optional<DatabaseSpace> space();
 }

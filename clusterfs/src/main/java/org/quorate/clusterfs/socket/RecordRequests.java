@@ -80,6 +80,7 @@ final class RecordRequests {
   }
 
   ObjectNode figures(ObjectNode ok) {
+    records.space().ifPresent(space -> ok.set("space", space.json()));
     return RecordLines.write(ok, records.figures());
   }
 

@@ -43,6 +43,17 @@ final class Checkpoints implements AutoCloseable {
     commits.release();
   }
 
+  /** Moves everything now, after a checkpoint that is under way. */
+  synchronized void restartLog() throws SQLException {
+    restartLog(connection);
+  }
+
+  static void restartLog(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("PRAGMA wal_checkpoint(RESTART)");
+    }
+  }
+
   private void run() {
     try {
       while (true) {
@@ -56,7 +67,7 @@ final class Checkpoints implements AutoCloseable {
     }
   }
 
-  private void move() {
+  private synchronized void move() {
     try (Statement statement = connection.createStatement()) {
       statement.execute("PRAGMA wal_checkpoint(PASSIVE)");
     } catch (SQLException failed) {

@@ -1,8 +1,8 @@
 package org.quorate.clusterfs.sqlite;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -19,12 +19,9 @@ import org.sqlite.SQLiteConfig.SynchronousMode;
 
 /**
  * The tree's rows in SQLite, in the schema pmxcfs uses (docs/pmxcfs-protocol.md, section 5.1), so
- * that either program can take over the other's file. One thread at a time.
+ * that either program can take over the other's file. It can hold a {@link Reserve} of disk space.
  */
 public final class SqliteStore implements AutoCloseable {
-  /** How long another process (a backup, an administrator's shell) may hold the file. */
-  private static final int BUSY_TIMEOUT_MILLIS = 10_000;
-
   private static final long ROOT = 0; // the inode of the row that holds the root's version
 
   private static final String SCHEMA =
@@ -63,16 +60,32 @@ public final class SqliteStore implements AutoCloseable {
 
   private static final String SAME_ROOT = "UPDATE tree SET version = version WHERE inode = 0";
 
+  private static final String PUT =
+      "REPLACE INTO tree VALUES (?, ?, ?, ?, ?, ?, CAST(? AS TEXT), ?)";
+
+  private static final String REMOVE = "DELETE FROM tree WHERE inode = ?";
+
+  /** A row that is removed in the same transaction; its pages stay in the file as free pages. */
+  private static final String PADDING =
+      "INSERT INTO tree VALUES (-1, 0, 0, 0, 0, 0, '', zeroblob(?))";
+
+  private static final String REMOVE_PADDING = "DELETE FROM tree WHERE inode = -1";
+
   /** Only when checkpoints of their own do not follow: 64 MiB. */
   private static final int LOG_PAGES_MAX = 16_384;
 
+  /** On a small file system the log reaches its limit at a sixth of it, with pages of 4 KiB. */
+  private static final int FILE_SYSTEM_BYTES_PER_LOG_PAGE = 6 * 4096;
+
   private final Path file;
-  private final Connection connection;
-  private final PreparedStatement put;
-  private final PreparedStatement remove;
-  private final PreparedStatement epoch;
-  private final PreparedStatement follow;
-  private final Checkpoints checkpoints;
+  private final Durability durability;
+  private final LogReserve log;
+
+  /** Replaced when an exclusive connection is no longer needed. */
+  private StoreConnection connection;
+
+  /** Set by a failed write and by closing: another store may be using the files then. */
+  private boolean retired;
 
   /** When a commit is on the disk. */
   public enum Durability {
@@ -89,41 +102,28 @@ public final class SqliteStore implements AutoCloseable {
    */
   public SqliteStore(Path file, Durability durability) throws IOException {
     this.file = file;
-    connection = open(file, durability);
-    try {
-      prepare();
-      connection.setAutoCommit(false);
-      put =
-          connection.prepareStatement(
-              "REPLACE INTO tree VALUES (?, ?, ?, ?, ?, ?, CAST(? AS TEXT), ?)");
-      remove = connection.prepareStatement("DELETE FROM tree WHERE inode = ?");
-      epoch = connection.prepareStatement(EPOCH_INSERT);
-      follow = connection.prepareStatement(EPOCH_FOLLOW);
-      checkpoints = Checkpoints.start(file);
-    } catch (SQLException failure) {
-      PrivateDatabase.close(connection, failure);
-      throw failed("cannot open", failure);
-    } catch (IOException refused) {
-      PrivateDatabase.close(connection, refused);
-      throw refused;
-    }
+    this.durability = durability;
+    this.log = new LogReserve(file);
+    this.connection = open(file, durability);
   }
 
-  private static Connection open(Path file, Durability durability) throws IOException {
+  private static StoreConnection open(Path file, Durability durability) throws IOException {
     try {
-      return PrivateDatabase.open(file, synchronous(durability), BUSY_TIMEOUT_MILLIS);
+      return StoreConnection.open(
+          file, synchronous(durability), statement -> prepare(file, statement));
     } catch (SQLException failure) {
       throw Schema.failed("cannot open", file, failure);
     }
   }
 
-  private void prepare() throws SQLException, IOException {
-    try (Statement statement = connection.createStatement()) {
-      Schema.check(file, statement);
-      statement.execute(SCHEMA);
-      statement.execute(EPOCH_SCHEMA);
-      statement.execute("PRAGMA wal_autocheckpoint = " + LOG_PAGES_MAX);
-    }
+  private static void prepare(Path file, Statement statement) throws SQLException, IOException {
+    Schema.check(file, statement);
+    statement.execute(SCHEMA);
+    statement.execute(EPOCH_SCHEMA);
+    long pages = file.toFile().getTotalSpace() / FILE_SYSTEM_BYTES_PER_LOG_PAGE; // 0: unknown
+    statement.execute(
+        "PRAGMA wal_autocheckpoint = "
+            + (pages == 0 ? LOG_PAGES_MAX : Math.min(pages, LOG_PAGES_MAX)));
   }
 
   private static SynchronousMode synchronous(Durability durability) {
@@ -153,8 +153,8 @@ public final class SqliteStore implements AutoCloseable {
    *
    * @throws IOException when the file is damaged
    */
-  public void load(Consumer<Row> to) throws IOException {
-    try (Statement statement = connection.createStatement()) {
+  public synchronized void load(Consumer<Row> to) throws IOException {
+    try (Statement statement = connection.statement()) {
       try (ResultSet check = statement.executeQuery("PRAGMA quick_check(1)")) {
         if (check.next() && !"ok".equals(check.getString(1))) {
           throw Schema.damaged(file, check.getString(1));
@@ -176,7 +176,7 @@ public final class SqliteStore implements AutoCloseable {
                   in.getBytes(8)));
         }
       }
-      connection.commit();
+      connection.endReading();
     } catch (SQLException failure) {
       throw failed("cannot read", failure);
     }
@@ -195,11 +195,11 @@ public final class SqliteStore implements AutoCloseable {
    *
    * @throws IOException when the file is damaged
    */
-  public Optional<byte[]> epochRecord() throws IOException {
-    try (Statement statement = connection.createStatement();
+  public synchronized Optional<byte[]> epochRecord() throws IOException {
+    try (Statement statement = connection.statement();
         ResultSet in = statement.executeQuery(EPOCH_OF_ROOT)) {
       Optional<byte[]> found = in.next() ? Optional.of(in.getBytes(1)) : Optional.empty();
-      connection.commit();
+      connection.endReading();
       return found;
     } catch (SQLException failure) {
       throw failed("cannot read", failure);
@@ -211,25 +211,39 @@ public final class SqliteStore implements AutoCloseable {
    *
    * @throws IOException when they were not stored
    */
-  public void persist(List<RowChange> changes) throws IOException {
-    try {
-      for (RowChange change : changes) {
-        switch (change) {
-          case RowChange.Put(Row row) -> put(row);
-          case RowChange.Remove(long inode) -> {
-            remove.setLong(1, inode);
-            remove.executeUpdate();
+  public synchronized void persist(List<RowChange> changes) throws IOException {
+    write(
+        () -> {
+          for (RowChange change : changes) {
+            apply(change);
           }
-          case RowChange.Epoch(byte[] record) -> {
-            epoch.setBytes(1, record);
-            epoch.executeUpdate();
-          }
-        }
+        });
+  }
+
+  private void apply(RowChange change) throws SQLException {
+    switch (change) {
+      case RowChange.Put(Row row) -> put(row);
+      case RowChange.Remove(long inode) -> {
+        PreparedStatement remove = connection.prepared(REMOVE);
+        remove.setLong(1, inode);
+        remove.executeUpdate();
       }
-      connection.commit();
-      checkpoints.committed();
+      case RowChange.Epoch(byte[] record) -> {
+        PreparedStatement epoch = connection.prepared(EPOCH_INSERT);
+        epoch.setBytes(1, record);
+        epoch.executeUpdate();
+      }
+    }
+  }
+
+  private void write(StoreConnection.Work work) throws IOException {
+    try {
+      connection.write(work);
     } catch (SQLException failure) {
-      PrivateDatabase.rollback(connection, failure);
+      retired = true;
+      if (connection.isExclusive()) {
+        close(); // it would lock out the store that replaces this one
+      }
       throw failed("cannot write to", failure);
     }
   }
@@ -239,22 +253,106 @@ public final class SqliteStore implements AutoCloseable {
    *
    * @throws IOException when the database takes none
    */
-  public void prove() throws IOException {
-    try (Statement statement = connection.createStatement()) {
-      statement.executeUpdate(SAME_ROOT);
-      connection.commit();
-    } catch (SQLException failure) {
-      PrivateDatabase.rollback(connection, failure);
-      throw failed("cannot write to", failure);
-    }
+  public synchronized void prove() throws IOException {
+    write(this::lockForWriting);
+  }
+
+  private void lockForWriting() throws SQLException {
+    connection.prepared(SAME_ROOT).executeUpdate();
   }
 
   /** What is stored now, to be copied while the store goes on. */
-  public DatabaseSnapshot snapshot() throws IOException {
+  public synchronized DatabaseSnapshot snapshot() throws IOException {
+    if (connection.isExclusive()) {
+      throw new IOException("cannot copy the database " + file + ": its file system is full");
+    }
     return DatabaseSnapshot.of(file);
   }
 
+  /**
+   * How much of the target is left.
+   *
+   * @param freeBytes of the file system
+   */
+  public synchronized Reserve reserve(Reserve target, long freeBytes) throws IOException {
+    if (retired) {
+      return Reserve.NONE;
+    }
+    try {
+      return new Reserve(
+          Math.min(target.pageBytes(), freePageBytes(freeBytes)),
+          Math.min(target.logBytes(), log.bytes()));
+    } catch (SQLException failure) {
+      throw failed("cannot read", failure);
+    }
+  }
+
+  private long freePageBytes(long freeBytes) throws SQLException, IOException {
+    long pageBytes = connection.pragma("page_size");
+    long allBytes = connection.pragma("page_count") * pageBytes;
+    long unusedBytes = connection.pragma("freelist_count") * pageBytes;
+    connection.endReading();
+    // If the file cannot take the pages that wait in the log, the log is never reused.
+    return allBytes - Files.size(file) > freeBytes ? 0 : unusedBytes;
+  }
+
+  /**
+   * Allocates what is missing of the target, as far as the available space allows.
+   *
+   * @param availableBytes how much of the file system it may take
+   * @throws IOException when that fails; the tree is unchanged
+   */
+  public synchronized void refill(Reserve target, long availableBytes) throws IOException {
+    if (retired) {
+      return;
+    }
+    try {
+      if (connection.isExclusive() && availableBytes > 0) {
+        connection.close();
+        connection = open(file, durability);
+      }
+      if (target.equals(Reserve.NONE)) {
+        log.unlink();
+        return;
+      }
+      log.link();
+      long logGrowth = Math.max(0, target.logBytes() - log.bytes());
+      if (logGrowth > 0 && logGrowth <= availableBytes) {
+        connection.write(
+            () -> {
+              lockForWriting();
+              log.extendTo(target.logBytes());
+            });
+      }
+      refillPages(target.pageBytes(), availableBytes - logGrowth);
+    } catch (SQLException | IOException failure) {
+      throw new IOException(
+          "cannot reserve space for the database " + file + ": " + failure.getMessage(), failure);
+    }
+  }
+
+  /** Blocks behind the end of the file would not do: each checkpoint truncates the file. */
+  private void refillPages(long targetBytes, long availableBytes) throws SQLException, IOException {
+    long missing = targetBytes - freePageBytes(Long.MAX_VALUE);
+    // A refill rewrites all free pages, so it waits until a quarter of them is used.
+    if (missing <= targetBytes / 4 || missing > availableBytes) {
+      return;
+    }
+    connection.write(
+        () -> {
+          PreparedStatement padding = connection.prepared(PADDING);
+          padding.setLong(1, targetBytes);
+          padding.executeUpdate();
+          connection.prepared(REMOVE_PADDING).executeUpdate();
+        });
+    connection.restartLog();
+    if (freePageBytes(Long.MAX_VALUE) == 0) {
+      throw new IOException("it keeps no free pages; switch its auto_vacuum off");
+    }
+  }
+
   private void put(Row row) throws SQLException {
+    PreparedStatement put = connection.prepared(PUT);
     put.setLong(1, row.inode());
     put.setLong(2, row.parent());
     put.setLong(3, row.version());
@@ -265,6 +363,7 @@ public final class SqliteStore implements AutoCloseable {
     put.setBytes(8, row.data());
     put.executeUpdate();
     if (row.inode() == ROOT) {
+      PreparedStatement follow = connection.prepared(EPOCH_FOLLOW);
       follow.setLong(1, row.version());
       follow.setLong(2, Integer.toUnsignedLong(row.writer()));
       follow.setLong(3, row.mtime());
@@ -273,9 +372,10 @@ public final class SqliteStore implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    try (connection) {
-      checkpoints.close();
+  public synchronized void close() throws IOException {
+    retired = true;
+    try {
+      connection.close();
     } catch (SQLException failure) {
       throw failed("cannot close", failure);
     }

@@ -27,6 +27,7 @@ class ClusterFsSettingsTest {
                 Path.of("/run/quorate/clusterfs.sock"),
                 Path.of("/proc/sys/kernel/hostname"),
                 true,
+                true,
                 true));
     assertThat(settings.lockFile())
         .isEqualTo(Path.of("/var/lib/pve-cluster/.quorate-clusterfs.lock"));
@@ -42,6 +43,7 @@ class ClusterFsSettingsTest {
     properties.setProperty(ClusterFsSettings.PREFIX + "durability", "normal");
     properties.setProperty(ClusterFsSettings.PREFIX + "realtime", "off");
     properties.setProperty(ClusterFsSettings.PREFIX + "ipc", "off");
+    properties.setProperty(ClusterFsSettings.PREFIX + "reserve", "off");
     assertThat(ClusterFsSettings.from(properties))
         .isEqualTo(
             new ClusterFsSettings(
@@ -53,12 +55,13 @@ class ClusterFsSettingsTest {
                 Path.of("/tmp/socket"),
                 Path.of("/tmp/hostname"),
                 false,
+                false,
                 false));
   }
 
   @Test
   void anUnknownWordForASwitchIsRefused() {
-    for (String key : new String[] {"realtime", "ipc"}) {
+    for (String key : new String[] {"realtime", "ipc", "reserve"}) {
       Properties properties = new Properties();
       properties.setProperty(ClusterFsSettings.PREFIX + key, "maybe");
       assertThatThrownBy(() -> ClusterFsSettings.from(properties))

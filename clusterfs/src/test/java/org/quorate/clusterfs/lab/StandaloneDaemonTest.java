@@ -141,7 +141,8 @@ class StandaloneDaemonTest {
     String filler = database.resolve("filler").toString();
     assertThat(space.run("dd", "if=/dev/zero", "of=" + filler, "bs=4096")).contains("No space");
 
-    assertThat(space.run("sh", "-c", "head -c 500000 /dev/zero > " + dir.resolve("pve/large")))
+    String beyondTheReserve = "for i in $(seq 8); do head -c 1000000 /dev/zero > \"$0$i\"; done";
+    assertThat(space.run("sh", "-c", beyondTheReserve, dir.resolve("pve/large").toString()))
         .contains("Input/output error");
     await().ignoreExceptions().until(() -> !client().durability().writable());
     assertThat(space.run("touch", dir.resolve("pve/more").toString()))

@@ -38,6 +38,7 @@ import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsRefused;
+import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
@@ -124,6 +125,11 @@ class ClusterFsSocketTest {
         public List<DiscardedMerge> discarded() {
           return List.of(
               new DiscardedMerge(Instant.ofEpochSecond(1_700_000_000), 3, "/var/discarded/1"));
+        }
+
+        @Override
+        public Optional<DatabaseSpace> space() {
+          return Optional.empty();
         }
 
         @Override

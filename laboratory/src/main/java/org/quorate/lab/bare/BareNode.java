@@ -93,6 +93,10 @@ public final class BareNode {
   public void startDaemon() {
     String program = plan.product().resolve("bin/quorate-clusterfs").toString();
     String options = System.getenv().getOrDefault(JVM_OPTIONS, "");
+    if (plan.disk() == BarePlan.Disk.SMALL && number % 2 == 1) {
+      // A full disk makes these nodes read-only; the others write into their reserve.
+      options += " -Dquorate.clusterfs.reserve=off";
+    }
     daemon = start(List.of(program), daemonLog(), Map.of(JVM_OPTIONS, options));
   }
 
