@@ -1,15 +1,18 @@
 package org.quorate.api.tasks;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.time.Duration;
 import org.quorate.api.TaskBody;
 import org.quorate.api.TaskLog;
 import org.quorate.model.Upid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One task while it runs: carries out the body and keeps the log. */
 final class RunningTask implements TaskLog {
+  private static final Logger LOG = LoggerFactory.getLogger(RunningTask.class);
+
   /** A runaway body must not fill the disk. */
   private static final int MAX_LOG_CHARS = 4 << 20;
 
@@ -24,6 +27,9 @@ final class RunningTask implements TaskLog {
   private boolean over;
 
   private int warnings;
+
+  /** Set when the log cannot be written; the task goes on, and its lines go to the journal. */
+  private boolean logFailed;
 
   RunningTask(Upid upid, Writer log) {
     this.upid = upid;
@@ -40,9 +46,23 @@ final class RunningTask implements TaskLog {
     try (log) {
       log.write(end.lastLine() + "\n");
     } catch (IOException diskFull) {
-      return end;
+      logFailed(diskFull);
+    }
+    if (hasIncompleteLog()) {
+      LOG.warn("{}: {}", upid, end.lastLine());
     }
     return end;
+  }
+
+  synchronized void logFailed(IOException cause) {
+    if (!logFailed) {
+      logFailed = true;
+      LOG.warn("cannot write the log of {}, which continues here: {}", upid, cause.getMessage());
+    }
+  }
+
+  synchronized boolean hasIncompleteLog() {
+    return logFailed;
   }
 
   private TaskEnd carryOut(TaskBody body) {
@@ -65,14 +85,18 @@ final class RunningTask implements TaskLog {
     }
     written += text.length() + 1;
     String line = text.stripTrailing() + "\n";
-    try {
-      log.write(line);
-      log.flush();
-      lines += (int) line.chars().filter(c -> c == '\n').count();
-      notifyAll();
-    } catch (IOException e) {
-      throw new UncheckedIOException("the task's log cannot be written: " + e.getMessage(), e);
+    if (!logFailed) {
+      try {
+        log.write(line);
+        log.flush();
+        lines += (int) line.chars().filter(c -> c == '\n').count();
+        notifyAll();
+        return;
+      } catch (IOException diskFull) {
+        logFailed(diskFull);
+      }
     }
+    LOG.info("{}: {}", upid, text.stripTrailing());
   }
 
   /** Wakes those who wait for it. */

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +43,9 @@ public final class TaskList implements Tasks {
 
   private static final Logger LOG = LoggerFactory.getLogger(TaskList.class);
 
+  /** Clients ask for a result right after the task's end, so the newest are enough. */
+  private static final int UNLOGGED_MAX = 1000;
+
   private record Entry(RunningTask task, Thread thread) {}
 
   private final NodeName node;
@@ -53,6 +58,9 @@ public final class TaskList implements Tasks {
 
   /** What the daemon before left running; their logs still learn what became of it. */
   private final List<Upid> interrupted = new CopyOnWriteArrayList<>();
+
+  /** The results of tasks whose logs could not be written, oldest first. */
+  private final Map<Upid, String> unlogged = Collections.synchronizedMap(new LinkedHashMap<>());
 
   private TaskList(
       NodeName node, InstantSource clock, TaskFiles files, Runnable changed, OnBehalf onBehalf) {
@@ -91,7 +99,7 @@ public final class TaskList implements Tasks {
               type,
               id,
               user.toString());
-      RunningTask task = new RunningTask(upid, open(upid));
+      RunningTask task = open(upid);
       Thread thread =
           Thread.ofPlatform()
               .daemon()
@@ -121,12 +129,16 @@ public final class TaskList implements Tasks {
   private void tell(Predicate<Upid> which, String line) {
     for (Upid task : interrupted) {
       if (which.test(task)) {
-        try {
-          files.addLine(task, line);
-        } catch (IOException full) {
-          LOG.warn("the log of {} cannot be written: {}", task, full.getMessage());
-        }
+        addLine(task, line);
       }
+    }
+  }
+
+  private void addLine(Upid task, String line) {
+    try {
+      files.addLine(task, line);
+    } catch (IOException full) {
+      LOG.warn("the log of {} cannot be written: {}", task, full.getMessage());
     }
   }
 
@@ -159,6 +171,10 @@ public final class TaskList implements Tasks {
     if (isRunning(upid)) {
       return Optional.empty();
     }
+    String remembered = unlogged.get(upid);
+    if (remembered != null) {
+      return Optional.of(remembered);
+    }
     try {
       return Optional.of(
           files
@@ -169,6 +185,11 @@ public final class TaskList implements Tasks {
     } catch (IOException | UncheckedIOException unreadable) {
       return Optional.of(TaskEnd.UNEXPECTED);
     }
+  }
+
+  /** Whether the task has ended, and its log lacks lines or does not exist. */
+  boolean hasIncompleteLog(Upid upid) {
+    return unlogged.containsKey(upid);
   }
 
   /** The log's file. */
@@ -201,18 +222,26 @@ public final class TaskList implements Tasks {
     return out.stream().limit(max).toList();
   }
 
-  private Writer open(Upid upid) {
+  /** A task runs without a log, too: it may be the one that frees space on a full disk. */
+  private RunningTask open(Upid upid) {
     try {
-      return files.openLog(upid);
-    } catch (IOException e) {
-      throw ApiException.failed(
-          "the task's log " + files.log(upid) + " cannot be made: " + e.getMessage());
+      return new RunningTask(upid, files.openLog(upid));
+    } catch (IOException full) {
+      RunningTask task = new RunningTask(upid, Writer.nullWriter());
+      task.logFailed(full);
+      return task;
     }
   }
 
   private void run(RunningTask task, TaskBody body) {
     TaskEnd end = task.run(body);
     synchronized (running) {
+      if (task.hasIncompleteLog()) {
+        unlogged.put(task.upid(), end.status());
+        if (unlogged.size() > UNLOGGED_MAX) {
+          unlogged.remove(unlogged.keySet().iterator().next());
+        }
+      }
       record(TaskRow.ended(task.upid(), clock.instant().getEpochSecond(), end.status()));
       running.remove(task.upid());
       saveActive();
@@ -224,12 +253,12 @@ public final class TaskList implements Tasks {
     for (TaskRow left : files.readActive()) {
       String status = exitStatus(left.upid()).orElse(TaskEnd.UNEXPECTED);
       if (status.equals(TaskEnd.UNEXPECTED)) {
-        files.addLine(left.upid(), INTERRUPTED);
+        addLine(left.upid(), INTERRUPTED);
         interrupted.add(left.upid());
       }
-      files.append(TaskRow.ended(left.upid(), clock.instant().getEpochSecond(), status));
+      record(TaskRow.ended(left.upid(), clock.instant().getEpochSecond(), status));
     }
-    files.writeActive(List.of());
+    writeActive();
   }
 
   private void record(TaskRow ended) {
@@ -241,11 +270,15 @@ public final class TaskList implements Tasks {
   }
 
   private void saveActive() {
+    writeActive();
+    changed.run();
+  }
+
+  private void writeActive() {
     try {
       files.writeActive(running.keySet());
     } catch (IOException e) {
       LOG.warn("the list of running tasks cannot be written: {}", e.getMessage());
     }
-    changed.run();
   }
 }

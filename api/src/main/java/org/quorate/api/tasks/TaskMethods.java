@@ -2,8 +2,8 @@ package org.quorate.api.tasks;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,6 +28,10 @@ import org.quorate.model.io.ReadLimit;
 
 /** The tasks of a node: list, state, log, stop. */
 public final class TaskMethods implements MethodSet {
+  private static final String INCOMPLETE =
+      "this log is incomplete: it could not be written. Check the free space for /var/log;"
+          + " 'journalctl -u quorate-api' has the rest";
+
   private static final int DEFAULT_LIMIT = 50;
 
   /** Above the 4 Mi characters that a task may write, at three bytes each. */
@@ -198,10 +202,21 @@ public final class TaskMethods implements MethodSet {
           rows.add(line(total, text));
         }
       }
-    } catch (NoSuchFileException gone) {
-      throw noSuch(upid);
+    } catch (FileSystemException unopened) {
+      if (Files.exists(tasks.log(upid))) {
+        throw unopened;
+      }
+      if (!tasks.isRunning(upid)) {
+        requireKnown(upid);
+      }
     } catch (UncheckedIOException unreadable) {
       throw unreadable.getCause();
+    }
+    if (tasks.hasIncompleteLog(upid)) {
+      total++;
+      if (total > start && (limit == 0 || rows.size() < limit)) {
+        rows.add(line(total, INCOMPLETE));
+      }
     }
     return total == 0 ? new Page(List.of(line(1, "no content")), 1) : new Page(rows, total);
   }
@@ -223,7 +238,7 @@ public final class TaskMethods implements MethodSet {
   }
 
   private void requireKnown(Upid upid) {
-    if (!Files.exists(tasks.log(upid))) {
+    if (!Files.exists(tasks.log(upid)) && !tasks.hasIncompleteLog(upid)) {
       throw noSuch(upid);
     }
   }
