@@ -59,6 +59,16 @@ test('attention: errors first, a lost node once', () => {
   assert.match(found[1].text, /^It is proven off by fence-agent, so/);
 });
 
+test('attention: a full disk is an error, low space is not', () => {
+  const found = attention({
+    status: [
+      { type: 'node', name: 'node1', online: 1, 'space-level': 'low', 'space-warning': 'it is low' },
+      { type: 'node', name: 'node2', online: 1, 'space-level': 'reserve', 'space-warning': 'it is full' },
+    ],
+  });
+  assert.deepEqual(found.map(({ title, bad }) => [title, bad]), [['node2 is running out of disk space', true], ['node1 is running out of disk space', false]]);
+});
+
 test('nodes that say the same share a line', () => {
   const lrm = (node: string, word: string) => ({ type: 'lrm', node, status: `${node} (${word}, Fri Dec  4 10:42:07 2026)` });
   assert.deepEqual(checks([lrm('a', 'active'), lrm('b', 'active')]), [{ what: 'HA on all nodes', how: 'active' }]);

@@ -10,6 +10,9 @@ export interface StatusRow {
   online?: number;
   /** Whether it is the node that answers. */
   local?: number;
+  /** Only while the node's database is short of disk space. */
+  'space-level'?: 'low' | 'reserve' | 'critical';
+  'space-warning'?: string;
 }
 
 /** A row of /cluster/ha/status/current. */
@@ -170,6 +173,11 @@ export function attention(known: Known): Notice[] {
   for (const node of silent) {
     if (!lost.has(node)) {
       found.push({ title: t('{node} is offline', { node }), text: t('Switch it on, or look at its links: "pvecm status" there says what it sees.') });
+    }
+  }
+  for (const { name: node, 'space-level': level, 'space-warning': warning } of nodesOf(known)) {
+    if (warning) {
+      found.push({ title: t('{node} is running out of disk space', { node }), text: capital(warning), bad: level !== 'low' });
     }
   }
   for (const row of known.ha ?? []) {

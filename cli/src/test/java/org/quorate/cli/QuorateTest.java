@@ -265,6 +265,29 @@ class QuorateTest {
   }
 
   @Test
+  void aShortageOfDiskSpaceAndAMissingReserveAreShown() {
+    Map<String, Object> space =
+        Map.of(
+            "free-bytes",
+            2_000_000,
+            "total-bytes",
+            16_000_000,
+            "no-reserve",
+            "zfs is copy-on-write",
+            "warning",
+            "it is low on space");
+    Terminal terminal = terminal((verb, path, parameters) -> Map.of("space", space));
+    assertThat(terminal.run("quorate", "clusterfs", "status")).isZero();
+    assertThat(terminal.shown())
+        .contains(
+            """
+            Free space      2000.0 kB of 16.0 MB
+            Reserve         none: zfs is copy-on-write
+            Warning         it is low on space
+            """);
+  }
+
+  @Test
   void aManualPageHasEveryCommandsHelp() {
     Terminal terminal = terminal(histories(Map.of()));
 

@@ -18,6 +18,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.client.Durability;
 import org.quorate.clusterfs.client.WriteFigures;
@@ -137,10 +138,23 @@ public final class HistoryMethods implements MethodSet {
       out.put("p50-micros", figures.p50Micros());
       out.put("p99-micros", figures.p99Micros());
       out.put("discarded", clusterFs.discarded().stream().map(HistoryMethods::row).toList());
+      clusterFs.space().ifPresent(space -> out.put("space", spaceRow(space)));
       return out;
     } catch (IOException failed) {
       throw ApiException.failed(String.valueOf(failed.getMessage()));
     }
+  }
+
+  private static Map<String, Object> spaceRow(DatabaseSpace space) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("level", space.level().word());
+    row.put("free-bytes", space.freeBytes());
+    row.put("total-bytes", space.totalBytes());
+    row.put("reserve-bytes", space.reserveBytes());
+    row.put("growth-bytes", space.growthBytes());
+    row.put("no-reserve", space.noReserve());
+    row.put("warning", space.warning());
+    return row;
   }
 
   private static Map<String, Object> row(DiscardedMerge merge) {

@@ -20,6 +20,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.overview.GuestConfigs.Guest;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.guest.config.NextId;
 import org.quorate.model.VmId;
@@ -129,9 +130,24 @@ public final class ClusterMethods implements MethodSet {
       row.put("online", Resources.isOnline(info, node) ? 1 : 0);
       row.put("local", node.name().equals(info.node()) ? 1 : 0);
       row.put("level", "");
+      if (Resources.isOnline(info, node)) {
+        addSpaceWarning(row, node);
+      }
       out.add(row);
     }
     return out;
+  }
+
+  private void addSpaceWarning(Map<String, Object> row, ClusterNode node) {
+    cluster
+        .published(node.name(), DatabaseSpace.STATUS_KEY)
+        .flatMap(DatabaseSpace::parse)
+        .filter(space -> space.level() != DatabaseSpace.Level.OK)
+        .ifPresent(
+            space -> {
+              row.put("space-level", space.level().word());
+              row.put("space-warning", space.warning());
+            });
   }
 
   private Object resources(Call call) {

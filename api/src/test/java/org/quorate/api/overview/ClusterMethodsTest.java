@@ -182,6 +182,22 @@ class ClusterMethodsTest {
   }
 
   @Test
+  void theStatusWarnsOfOnlineNodesThatAreShortOfDiskSpace() {
+    String full = "{\"level\":\"reserve\",\"warning\":\"it is full\"}";
+    published.put("n1/quorate-db-space", "{\"level\":\"ok\"}");
+    published.put("n2/quorate-db-space", full);
+    published.put("n3/quorate-db-space", full);
+
+    List<?> rows = get("/cluster/status", Map.of());
+
+    assertThat(row(rows, "node/n2"))
+        .extracting("space-level", "space-warning")
+        .containsExactly("reserve", "it is full");
+    assertThat(row(rows, "node/n1").get("space-warning")).isNull();
+    assertThat(row(rows, "node/n3").get("space-warning")).isNull();
+  }
+
+  @Test
   void recentTasksNewestFirst() {
     assertThat(get("/cluster/tasks", Map.of()).stream().map(row -> upid((Map<?, ?>) row)))
         .containsExactly("c", "b", "a");

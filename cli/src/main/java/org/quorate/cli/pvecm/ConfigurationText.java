@@ -5,6 +5,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
@@ -24,10 +25,40 @@ public final class ConfigurationText {
     try {
       String path = "/nodes/" + session.node() + "/quorate/clusterfs";
       return session.calls().call(Verb.GET, path, Map.of()) instanceof Map<?, ?> status
-          ? section(status) + clocks(session) + notices(session)
+          ? section(status) + space(session, status) + clocks(session) + notices(session)
           : "";
     } catch (ApiException away) {
       return "";
+    }
+  }
+
+  /** The nodes whose database is short of disk space. */
+  private static String space(Session session, Map<?, ?> status) {
+    Map<String, Object> warnings = publishedSpaceWarnings(session);
+    if (status.get("space") instanceof Map<?, ?> own) { // newer than what it has published
+      warnings.put(String.valueOf(status.get("node")), String.valueOf(own.get("warning")));
+    }
+    warnings.values().removeIf(""::equals);
+    return warnings.isEmpty()
+        ? ""
+        : warnings.entrySet().stream()
+            .map(node -> "warning: " + node.getKey() + ": " + node.getValue() + "\n")
+            .collect(Collectors.joining("", "\nDisk space\n----------\n", ""));
+  }
+
+  private static Map<String, Object> publishedSpaceWarnings(Session session) {
+    Map<String, Object> warnings = new TreeMap<>();
+    try {
+      if (session.calls().call(Verb.GET, "/cluster/status", Map.of()) instanceof List<?> rows) {
+        for (Object row : rows) {
+          if (row instanceof Map<?, ?> node && node.get("space-warning") instanceof String text) {
+            warnings.put(String.valueOf(node.get("name")), text);
+          }
+        }
+      }
+      return warnings;
+    } catch (ApiException away) {
+      return warnings;
     }
   }
 

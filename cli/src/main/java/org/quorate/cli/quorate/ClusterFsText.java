@@ -37,10 +37,31 @@ final class ClusterFsText {
           session,
           "Disk",
           disk < 0 ? "not told by the kernel" : bytes(disk) + " written by the daemon" + time);
+      if (status.get("space") instanceof Map<?, ?> space) {
+        space(session, space);
+      }
       List<String> discarded = ConfigurationText.discarded(status);
       line(session, "Discarded", discarded.isEmpty() ? "nothing" : String.join("; ", discarded));
     }
     return 0;
+  }
+
+  private static void space(Session session, Map<?, ?> space) {
+    line(
+        session,
+        "Free space",
+        bytes(number(space, "free-bytes")) + " of " + bytes(number(space, "total-bytes")));
+    line(
+        session,
+        "Reserve",
+        space.get("no-reserve") instanceof String why && !why.isEmpty()
+            ? "none: " + why
+            : "%s, of which %s for growth"
+                .formatted(
+                    bytes(number(space, "reserve-bytes")), bytes(number(space, "growth-bytes"))));
+    if (space.get("warning") instanceof String warning && !warning.isEmpty()) {
+      line(session, "Warning", warning);
+    }
   }
 
   private static void line(Session session, String name, String text) {
