@@ -189,3 +189,12 @@ test('how far a task is, from its log', () => {
   assert.equal(progress('waiting for the target'), undefined);
   assert.equal(progress('0.0 B of 0.0 B'), undefined);
 });
+
+test('a lying fence device needs attention before one that only failed its check', () => {
+  const row = (node: string, state: string) => ({ type: 'fence-device', node, state, status: '', warning: `it is ${state}` });
+  const notices = attention({ status: cluster(1, 1, 1, 1), ha: [row('node1', 'verified'), row('node2', 'lying')] });
+  assert.deepEqual(notices.map(({ title, text }) => [title, text]), [
+    ['A fence device of node2 is not trusted', 'It is lying.'],
+    ['A fence device of node1 failed its check', 'It is verified.'],
+  ]);
+});

@@ -12,8 +12,8 @@
 
   const AGENTS = ['fence_ipmilan', 'fence_idrac', 'fence_ilo4', 'fence_ilo5', 'fence_redfish', 'fence_apc', 'fence_apc_snmp', 'fence_eaton_snmp', 'fence_raritan'];
 
-  /** One controller in each node: what most have. */
-  const IPMI = 'lanplus=1 cipher=3 power_wait=0';
+  /** No cipher suite works with every BMC: the test names the right one. */
+  const IPMI = 'lanplus=1 power_wait=0';
 
   // svelte-ignore state_referenced_locally
   const { device: known, agent: had = AGENTS[0], ip: there = '', username: who = '', options: others = IPMI, nodes: switched = nodes.slice(0, 1) } = device ?? {};
@@ -26,7 +26,7 @@
   let places = $state(switched.join(', '));
 
   async function save() {
-    const wanted = { agent, ip, username, options: agent === AGENTS[0] || options !== IPMI ? options : '', nodes: places, ...(password ? { password } : {}) };
+    const wanted = { agent, ip, username, options: /^fence_(?:ipmilan|idrac|ilo[45])$/.test(agent) || options !== IPMI ? options : '', nodes: places, ...(password ? { password } : {}) };
     await (known ? call('PUT', `/cluster/ha/quorate/fence/${known}`, wanted) : call('POST', '/cluster/ha/quorate/fence', { device: name || `bmc-${places.split(/[,/ ]/)[0]}`, ...wanted }));
     lookAgain(/ha/);
   }
@@ -43,6 +43,6 @@
     <Field name="username" label={t('User')} bind:value={username} />
     <Field name="password" label={t('Password')} type="password" bind:value={password} placeholder={known ? t('stays as it is') : ''} />
   </div>
-  <Field name="options" label={t('Its agent’s other options')} bind:value={options} mono />
+  <Field name="options" label={t('Its agent’s other options')} bind:value={options} hint={t('For IPMI, run Test afterwards: it names the cipher to add here.')} mono />
   {#if !known}<Field name="device" label={t('Name')} bind:value={name} placeholder="bmc-{places.split(/[,/ ]/)[0]}" />{/if}
 </Dialog>

@@ -1,6 +1,6 @@
 <script lang="ts">
   // The devices that switch nodes off, and whether they answer.
-  import { live } from '../api/live.svelte';
+  import { live, lookAgain } from '../api/live.svelte';
   import { call, current } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
   import Awaited from '../ui/Awaited.svelte';
@@ -24,6 +24,9 @@
     node: string;
     power: 'on' | 'off' | 'unknown';
     detail: string;
+    switch?: string;
+    passed?: number;
+    hint?: string;
   }
 
   const devices = live<FenceDevice[]>(() => '/cluster/ha/quorate/fence', 15);
@@ -37,6 +40,7 @@
   async function test(device: string) {
     note(device, 'asked');
     note(device, await call<Answer[]>('POST', `/cluster/ha/quorate/fence/${device}/test`).catch((error: Error) => error));
+    lookAgain(/ha/);
   }
 
   const POWER = { on: t('is on'), off: t('is off'), unknown: t('does not tell') };
@@ -56,13 +60,16 @@
         <span>
           <b>{device.device}</b> {t('switches {nodes}', { nodes: list(device.nodes.map(place => place.replace('/', `, ${t('plug')} `))) })} <span class="dim">{device.agent}{device.ip ? `, ${device.ip}` : ''}</span>
           {#if device.problem}<br /><span class="warn"><Icon shape="warn" /> {device.problem}</span>{/if}
+          {#each device.warnings ?? [] as warning (warning)}<br /><span class="warn"><Icon shape="warn" /> {warning}</span>{/each}
           {#if answer === 'asked'}
             <br /><span class="dim"><Icon shape="busy" tone="busy" /> {t('is asked…')}</span>
           {:else if answer instanceof Error}
             <br /><span class="bad"><Icon shape="warn" /> {answer.message}</span>
           {:else}
-            {#each answer ?? [] as { node, power, detail } (node)}
-              <br /><Icon shape={power === 'unknown' ? 'warn' : 'ok'} tone={power === 'unknown' ? 'bad' : 'ok'} /> {node} {POWER[power]}{#if power === 'unknown'}: <span class="bad">{detail}</span>{/if}
+            {#each answer ?? [] as { node, power, detail, passed, hint, switch: name } (`${node} ${name}`)}
+              {@const failed = power === 'unknown' || passed === 0}
+              <br /><Icon shape={failed ? 'warn' : 'ok'} tone={failed ? 'bad' : 'ok'} /> {node} {POWER[power]}{#if power === 'unknown'}: <span class="bad">{detail}</span>{/if}
+              {#if hint}<br /><span class="dim">{hint}</span>{/if}
             {/each}
           {/if}
         </span>

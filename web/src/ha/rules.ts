@@ -31,6 +31,8 @@ export interface FenceDevice {
   /** "node1", or "node1/3" on plug 3. */
   nodes: string[];
   problem?: string;
+  /** Of its switches that are unverified, or failed their last check. */
+  warnings?: string[];
 }
 
 /** HA's states in the reader's language; the rarer ones in its own words. */

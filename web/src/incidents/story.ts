@@ -111,6 +111,8 @@ function seen(loss: Loss): Happening[] {
         return { ms, what: t('Its lease ran out: it can write no more'), detail, shape: 'dot', tone: 'off' };
       case 'operator-confirmed':
         return { ms, what: t('A person vouched that it is off'), detail, shape: 'dot', tone: 'off' };
+      case 'power-on':
+        return { ms, what: t('It was powered on again'), detail, shape: 'dot', tone: 'off' };
       case 'returned':
         return { ms, what: t('{node} is a member again', { node: loss.node }), shape: 'ok', tone: 'ok' };
       default:

@@ -25,6 +25,7 @@ export interface HaRow {
   state?: string;
   quorate?: number;
   healthy?: number;
+  warning?: string;
   'armed-state'?: string;
   /** Seconds since 1970; absent = when somebody says so. */
   'armed-again'?: number;
@@ -139,6 +140,15 @@ function haNotice(row: HaRow, known: Known): Notice[] {
       return row.state === 'error' || row.state === 'fence' || row.state === 'recovery'
         ? [{ title: t('HA cannot run {guest} now', { guest }), text: t('Its state is {state}; its page says why, and what comes next.', { state: row.state }), bad: row.state === 'error', href: `#/guest/${id}` }]
         : [];
+    case 'fence-device':
+      return [
+        {
+          title: row.state === 'verified' ? t('A fence device of {node} failed its check', { node }) : t('A fence device of {node} is not trusted', { node }),
+          text: capital(`${row.warning ?? row.status}.`),
+          bad: row.state === 'lying' || row.state === 'ineffective',
+          href: '#/ha',
+        },
+      ];
     case 'probe':
       return row.healthy === 0 ? [{ title: t('{guest} does not answer its probe', { guest }), text, href: `#/guest/${id}` }] : [];
     case 'ledger':

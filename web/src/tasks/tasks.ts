@@ -52,6 +52,7 @@ const NAMES: Record<string, () => string> = {
   migrateall: () => t('Move of all guests'),
   suspendall: () => t('Suspension of all guests'),
   bulkstart: () => t('Start of all guests'),
+  clustershutdown: () => t('Cluster shutdown'),
   bulkshutdown: () => t('Shutdown of all guests'),
   bulkmigrate: () => t('Move of all guests'),
   bulksuspend: () => t('Suspension of all guests'),

@@ -1,6 +1,7 @@
 package org.quorate.api.fencing;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,12 +14,17 @@ import org.quorate.api.overview.ClusterView;
 import org.quorate.api.overview.Published;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.corosync.CorosyncUnavailable;
+import org.quorate.corosync.quorum.VoteFlag;
+import org.quorate.corosync.quorum.VoteQuorum;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.situation.QuorumRules;
 import org.quorate.ha.situation.Votes;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Flag;
 
 /** What speaks against cutting a node's power; "off", "cycle" and "drill" all ask here. */
 final class PowerOffRules {
@@ -106,6 +112,31 @@ final class PowerOffRules {
             .map(ClusterNode::name)
             .collect(Collectors.toSet());
     Set<NodeName> left = new HashSet<>(members);
-    return left.remove(node) && !votes.rules().count(all, members, left).isQuorate();
+    if (!left.remove(node)) {
+      return false;
+    }
+    QuorumRules.Count count = votes.rules().count(all, members, left);
+    boolean deviceAway = votes.rules().device().isPresent() && !quorumDeviceVotes(info);
+    int ofNodes = left.stream().mapToInt(one -> all.getOrDefault(one, 0)).sum();
+    return (deviceAway ? ofNodes : count.votes()) < count.quorum();
+  }
+
+  private boolean quorumDeviceVotes(ClusterInfo info) {
+    return cluster
+        .published(info.node(), org.quorate.corosync.conf.Votes.WITNESS_KEY)
+        .map(value -> Flag.isOn(new String(value, StandardCharsets.UTF_8)))
+        .orElseGet(() -> corosyncCountsQuorumDevice(info.nodeid()));
+  }
+
+  /** Beside Proxmox VE nobody publishes the vote. One that is unknown is not counted on. */
+  private static boolean corosyncCountsQuorumDevice(int nodeid) {
+    try (VoteQuorum corosync = VoteQuorum.connect()) {
+      return corosync
+          .info(nodeid)
+          .filter(votes -> votes.has(VoteFlag.DEVICE_CAST_VOTE))
+          .isPresent();
+    } catch (CorosyncUnavailable unknown) {
+      return false;
+    }
   }
 }

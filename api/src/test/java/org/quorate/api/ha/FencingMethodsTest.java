@@ -156,6 +156,32 @@ class FencingMethodsTest extends HaStory {
   }
 
   @Test
+  void aQuorumDeviceCountsOnlyWhileItVotes() throws IOException {
+    nodes = 2;
+    write(
+        "corosync.conf",
+        """
+        nodelist {
+          node {
+            name: node1
+          }
+          node {
+            name: node2
+          }
+        }
+        quorum {
+          device {
+            votes: 1
+          }
+        }
+        """);
+    published.put("node1 qdevice-vote", "0");
+    refused(Verb.POST, OF_NODE2 + "off", Map.of(), "the cluster would lose quorum");
+    published.put("node1 qdevice-vote", "1");
+    assertThat(row(post("off", Map.of()))).containsEntry("power", "off");
+  }
+
+  @Test
   void aForcedOffIsProofAndLastsUntilOn() throws IOException {
     published.put("node2 " + Published.GUESTS, "{\"101\":{\"status\":\"running\"}}");
     locks.put("priv/lock/ha_agent_node2_lock", new LockStore.Owner(2, "held"));

@@ -2,6 +2,7 @@ package org.quorate.simulator.ha.world;
 
 import java.util.function.Consumer;
 import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.FenceAction;
 
 /** A host's management controller: switches the power and tells its state, if it answers. */
@@ -22,7 +23,7 @@ public final class Bmc {
     FICKLE,
     /** Switches the power off, and the host comes back by itself. */
     BOUNCING,
-    /** Says off, and does nothing. No proof stands against it. */
+    /** Says off, and does nothing. Only the next check finds it out. */
     LYING
   }
 
@@ -32,6 +33,12 @@ public final class Bmc {
   private Mood mood = Mood.WELL;
   private long slowMs;
   private long backAfterMs = -1;
+
+  /** Whether fence.cfg names this BMC; otherwise a switch answers that always says off. */
+  private boolean configuredRightly = true;
+
+  /** The cluster's record of the configured switch; reset when fence.cfg changes. */
+  private DeviceCheck check = DeviceCheck.NEVER;
 
   Bmc(World world, SimNode node, boolean present) {
     this.world = world;
@@ -45,6 +52,36 @@ public final class Bmc {
 
   public void setMood(Mood next) {
     mood = next;
+  }
+
+  /** Changes the node's entry in fence.cfg. */
+  public void configure(boolean rightly) {
+    configuredRightly = rightly;
+    check = DeviceCheck.NEVER;
+  }
+
+  DeviceCheck check() {
+    return check;
+  }
+
+  void record(DeviceCheck next) {
+    if (next.state() != check.state()) {
+      world.tell(() -> "BMC of " + node.name + " is " + next.state().label());
+    }
+    check = next;
+  }
+
+  /** What a check hears. */
+  AgentSaid query() {
+    return switch (behavior()) {
+      case DEAD, FAILING -> AgentSaid.UNKNOWN;
+      case LYING -> AgentSaid.OFF;
+      case WELL, SLOW, FICKLE, BOUNCING -> status();
+    };
+  }
+
+  private Mood behavior() {
+    return configuredRightly ? mood : Mood.LYING;
   }
 
   public void slowBy(long ms) {
@@ -63,7 +100,7 @@ public final class Bmc {
   }
 
   private void act(FenceAction action, Consumer<AgentSaid> answer) {
-    switch (mood) {
+    switch (behavior()) {
       case DEAD -> {}
       case FAILING -> answer.accept(AgentSaid.UNKNOWN);
       case LYING -> answer.accept(AgentSaid.OFF);

@@ -29,6 +29,11 @@ public interface BrokenRules {
     return byLedger;
   }
 
+  /** Whether a fence device has passed its check. */
+  default boolean deviceVerified(boolean really) {
+    return really;
+  }
+
   /** What the ledgers say of lost nodes. */
   default Map<NodeName, Set<String>> proofs(Map<NodeName, Set<String>> really) {
     return really;

@@ -43,6 +43,7 @@ final class FencingLoop {
   private final World world;
   private final SimNode self;
   private final LedgerMachine machine;
+  private final DeviceCheckLoop checks;
   private final Map<NodeName, Ledger> ledgers = new TreeMap<>();
   private FencingDuty.Memory duty = FencingDuty.Memory.initial();
   private Set<NodeName> provenBefore = Set.of();
@@ -52,6 +53,7 @@ final class FencingLoop {
     this.process = process;
     this.world = process.world;
     this.self = process.node;
+    this.checks = new DeviceCheckLoop(process);
     this.machine = new LedgerMachine(self.name, FencePolicy.DEFAULT);
     for (SimNode node : world.nodes()) {
       if (node != self) {
@@ -61,6 +63,7 @@ final class FencingLoop {
   }
 
   void start() {
+    checks.look();
     observe();
     process.later(ROUND_MS, this::start);
   }
@@ -136,7 +139,9 @@ final class FencingLoop {
   private List<FenceDevice> devices(SimNode node) {
     List<FenceDevice> devices = new ArrayList<>();
     if (node.bmc.present()) {
-      devices.add(new FenceDevice("bmc", 1));
+      devices.add(
+          new FenceDevice(
+              "bmc", 1, false, world.brokenRules.deviceVerified(node.bmc.check().verified())));
     }
     boolean storage =
         !world.around.inStorage().isEmpty()
@@ -247,7 +252,13 @@ final class FencingLoop {
         case LedgerCommand.RunAgent(long run, String d, var action, long ignored) -> {
           Consumer<AgentSaid> answered =
               said ->
-                  process.later(0, () -> step(node, new LedgerInput.AgentAnswered(run, said, d)));
+                  process.later(
+                      0,
+                      () -> {
+                        // A run keeps its configuration; here it would get the answer of a new one.
+                        step(node, new LedgerInput.Devices(devices(world.node(node))));
+                        step(node, new LedgerInput.AgentAnswered(run, said, d));
+                      });
           if (d.equals(STORAGE)) {
             runStorage(node, action, answered);
             continue;
