@@ -269,11 +269,13 @@ class ReplicaFailoverTest {
   }
 
   @Test
-  void aReplicaDoesNotProvideALocalIsoImage() throws IOException {
+  void aLocalIsoImageIsEjectedAndKeepsNoGuestDown() throws IOException {
     cluster.guest(100, "node3", DISK + "ide2: local:iso/a.iso,media=cdrom\n");
     cluster.replica(100, 0, "node2", 1);
     cluster.settle();
-    assertThat(cluster.forecast("node3")).contains("do not run", "its disk ide2 is on 'local'");
+    assertThat(cluster.forecast("node3")).contains("vm:100 on node2");
+    cluster.fail("node3");
+    assertThat(cluster.runsOn(100)).isEqualTo("node2");
   }
 
   @Test

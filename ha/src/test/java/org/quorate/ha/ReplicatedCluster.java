@@ -211,7 +211,16 @@ final class ReplicatedCluster implements AutoCloseable {
   /** Everything that {@code why} says, a line each. */
   String why(int vmid) throws IOException {
     Why.Facts facts =
-        new Why.Facts(true, true, Map.of(), List.of(), List.of(), Optional.empty(), "", now());
+        new Why.Facts(
+            true,
+            true,
+            Map.of(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            "",
+            now(),
+            Optional.empty());
     Explanation why = Why.of(situation(), sid("vm:" + vmid), facts);
     List<String> lines = new ArrayList<>(why.because());
     why.nodes().forEach(line -> lines.add(NodeSentences.joined(List.of(line))));

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.quorate.ha.crm.Crm;
 import org.quorate.ha.crm.CrmCommand;
 import org.quorate.ha.crm.CrmMemory;
@@ -80,6 +81,12 @@ final class Stage {
 
   /** All managers are Quorate's. */
   boolean rechecks;
+
+  /** What every CRM has observed between its rounds. */
+  Attendance attendance = Attendance.UNKNOWN;
+
+  /** What the daemon adds to the status that its LRM decided. */
+  UnaryOperator<LrmStatus> signed = UnaryOperator.identity();
 
   /** Guests that run and do not serve; the order is taken once. */
   final Map<ServiceId, org.quorate.ha.lrm.Remedy> unhealthy = new java.util.HashMap<>();
@@ -217,7 +224,8 @@ final class Stage {
             !queue.isEmpty(),
             provenOff,
             placement,
-            node.crmShutdown);
+            node.crmShutdown,
+            attendance);
     var done =
         Step.untilDone(
             answers -> Crm.step(node.crm, reading, answers),
@@ -350,7 +358,8 @@ final class Stage {
         }
         node.finished.add(new FinishedJob(job, ok));
       }
-      case LrmCommand.WriteLrmStatus(LrmStatus written) -> lrmStatuses.put(self, written);
+      case LrmCommand.WriteLrmStatus(LrmStatus written) ->
+          lrmStatuses.put(self, signed.apply(written));
       case LrmCommand.ReleaseAgentLock() -> locks.remove(LockName.agent(self));
       case LrmCommand.OpenWatchdog() -> node.watchdogs.add("lrm");
       case LrmCommand.FeedWatchdog() -> {}

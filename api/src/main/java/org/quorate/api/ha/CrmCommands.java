@@ -147,6 +147,13 @@ public final class CrmCommands implements HaRequests {
     refuseUnlessReady(status, target);
     MigrationAnswer migration = MigrationAnswer.of(sid, target, status, resources.rules());
     refuseUnlessReplicated(migration, how);
+    List<String> obstacles =
+        how.equals("migrate") ? evacuation.liveMigrationObstacles(sid, target) : List.of();
+    if (!obstacles.isEmpty()) {
+      throw ApiException.failed(
+          "cannot migrate %s to node '%s': %s"
+              .formatted(sid, target, String.join(", ", obstacles)));
+    }
     if (migration.isFree()) {
       resources.edits().queue(how + " " + sid + " " + target);
     }

@@ -91,6 +91,17 @@ public final class Evacuation {
     return left;
   }
 
+  /** What keeps a guest that runs from a live migration to the target; empty for a stopped one. */
+  List<String> liveMigrationObstacles(ServiceId sid, NodeName target) throws IOException {
+    NodeName home = files.homes().get(sid);
+    if (home == null
+        || home.equals(target)
+        || !new LiveCluster(cluster).running(sid, home).orElse(false)) {
+      return List.of();
+    }
+    return obstacles.of(sid, files.tree().read(HaFiles.guestPath(sid, home)).orElse(""), target);
+  }
+
   private static boolean seemsToRun(@Nullable ServiceRecord record, String text) {
     return record == null ? GuestText.startsAtBoot(text) : record.isActive();
   }

@@ -17,6 +17,7 @@ import org.quorate.api.overview.ClusterView;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.explain.Explanation;
+import org.quorate.ha.explain.FailoverLimits;
 import org.quorate.ha.explain.NodeSentences;
 import org.quorate.ha.explain.Past;
 import org.quorate.ha.explain.ProbeSentences;
@@ -80,8 +81,12 @@ final class HaInsights {
                 .toList(),
             probe(sid),
             lock(situation, sid),
-            now());
-    return data(Why.of(situation, sid, facts));
+            now(),
+            new Downtimes(files, cluster, clock.instant())
+                .of(sid, situation.status().services().get(sid), situation.services().get(sid)));
+    Map<String, Object> data = data(Why.of(situation, sid, facts));
+    FailoverLimits.of(situation, sid).ifPresent(why -> data.put("no-failover", why));
+    return data;
   }
 
   private String lock(Situation situation, ServiceId sid) throws IOException {

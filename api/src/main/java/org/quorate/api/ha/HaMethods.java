@@ -176,6 +176,7 @@ public final class HaMethods implements MethodSet {
                 cluster.info(),
                 cluster::published,
                 evacuation,
+                new Downtimes(files, cluster, Instant.now()),
                 Instant.now(),
                 ZoneId.systemDefault())
             .rows();

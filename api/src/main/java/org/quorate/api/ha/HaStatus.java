@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.ha.explain.Downtime;
 import org.quorate.ha.files.HaFileNotices;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
@@ -52,6 +53,7 @@ final class HaStatus {
   private final ClusterInfo cluster;
   private final Published published;
   private final Evacuation evacuation;
+  private final Downtimes downtimes;
   private final Instant now;
   private final ZoneId zone;
 
@@ -65,12 +67,14 @@ final class HaStatus {
       ClusterInfo cluster,
       Published published,
       Evacuation evacuation,
+      Downtimes downtimes,
       Instant now,
       ZoneId zone) {
     this.files = files;
     this.cluster = cluster;
     this.published = published;
     this.evacuation = evacuation;
+    this.downtimes = downtimes;
     this.now = now;
     this.zone = zone;
   }
@@ -222,7 +226,10 @@ final class HaStatus {
 
   private static String word(NodeName node, LrmStatus lrm, ManagerStatus status) {
     return switch (lrm.state()) {
-      case WAIT_FOR_AGENT_LOCK -> status.active(node) == 0 ? "idle" : "wait_for_agent_lock";
+      case WAIT_FOR_AGENT_LOCK ->
+          status.active(node) == 0 && !status.unresponsive().contains(node)
+              ? "idle"
+              : "wait_for_agent_lock";
       case ACTIVE, MAINTENANCE, LOST_AGENT_LOCK -> lrm.state().text();
     };
   }
@@ -249,16 +256,29 @@ final class HaStatus {
     Set<ServiceId> all = new TreeSet<>(status.services().keySet());
     all.addAll(sections.keySet());
     List<Map<String, Object>> rows = new ArrayList<>();
+    List<Map<String, Object>> reasons = new ArrayList<>();
     for (ServiceId sid : all) {
-      rows.add(
-          service(
-              sid,
-              status.services().get(sid),
-              sections.get(sid),
-              resources.managed().get(sid),
-              status.leavesAlone()));
+      ServiceRecord record = status.services().get(sid);
+      ServiceConfig config = resources.managed().get(sid);
+      Optional<Downtime> downtime =
+          status.leavesAlone() ? Optional.empty() : downtimes.of(sid, record, config);
+      rows.add(service(sid, record, sections.get(sid), config, status.leavesAlone(), downtime));
+      if (downtime.isPresent() && record != null) {
+        reasons.add(down(sid, record.node(), downtime.get()));
+      }
     }
+    rows.addAll(reasons);
     return rows;
+  }
+
+  /** A row of its own, so that the service's keeps its form. */
+  private static Map<String, Object> down(ServiceId sid, NodeName node, Downtime downtime) {
+    Map<String, Object> row =
+        row("down", "down:" + sid, node, sid + " (" + node + ", " + downtime.why() + ")");
+    row.put("sid", sid.toString());
+    row.put("state", downtime.state());
+    row.put("reason", downtime.why());
+    return row;
   }
 
   /** Everything that is configured, whether its guest exists or not. */
@@ -279,13 +299,16 @@ final class HaStatus {
       @Nullable ServiceRecord record,
       @Nullable Section section,
       @Nullable ServiceConfig config,
-      boolean leftAlone) {
+      boolean leftAlone,
+      Optional<Downtime> downtime) {
     NodeName node =
         record != null ? record.node() : config != null ? config.home() : cluster.node();
     String state =
         section != null && config == null
             ? section.get("state").filter("ignored"::equals).orElse("not found")
-            : leftAlone && config != null ? "ignore" : shown(record, config);
+            : leftAlone && config != null
+                ? "ignore"
+                : downtime.map(Downtime::state).orElseGet(() -> shown(record, config));
     Map<String, Object> row =
         row("service", "service:" + sid, node, sid + " (" + node + ", " + state + ")");
     row.put("sid", sid.toString());

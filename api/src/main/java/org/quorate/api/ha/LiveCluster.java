@@ -1,17 +1,24 @@
 package org.quorate.api.ha;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.overview.ClusterView;
+import org.quorate.api.overview.GuestState;
 import org.quorate.api.overview.Published;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.files.NodeLoads;
 import org.quorate.ha.files.SituationFiles;
+import org.quorate.ha.files.StartReportJson;
 import org.quorate.ha.files.StorageAbsences;
 import org.quorate.ha.scheduling.NodeLoad;
+import org.quorate.ha.status.StartReport;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 
 /** What the nodes publish about themselves, for explanations and forecasts. */
 final class LiveCluster implements SituationFiles.Live {
@@ -40,6 +47,29 @@ final class LiveCluster implements SituationFiles.Live {
   public Optional<StorageAbsences> absences(NodeName node) {
     return online(node).orElse(false)
         ? view.published(node, StorageAbsences.KEY).flatMap(StorageAbsences::parse)
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<StartReport> starts(NodeName node) {
+    return online(node).orElse(false)
+        ? view.published(node, StartReportJson.KEY).flatMap(StartReportJson::parse)
+        : Optional.empty();
+  }
+
+  /** The votes are missing when any node that is up does not get them: it may be the survivor. */
+  @Override
+  public boolean witnessVotes() {
+    return cluster.nodes().stream()
+        .filter(node -> node.member() && node.online())
+        .flatMap(node -> view.published(node.name(), Votes.WITNESS_KEY).stream())
+        .noneMatch(vote -> Flag.isOff(new String(vote, StandardCharsets.US_ASCII)));
+  }
+
+  /** What the node last published of the guest; empty when it published nothing. */
+  Optional<GuestState> state(ServiceId sid, NodeName node) {
+    return sid.type().equals("vm")
+        ? published.state(node, VmId.parse(sid.name()))
         : Optional.empty();
   }
 

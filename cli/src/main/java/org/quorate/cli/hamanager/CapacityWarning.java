@@ -5,8 +5,9 @@ import java.util.Map;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
+import org.quorate.model.ServiceId;
 
-/** Tells who wants a guest to run what the cluster cannot bear any more, if that was promised. */
+/** Warns whoever wants a guest to run that it cannot fail over, or breaks the promised capacity. */
 final class CapacityWarning {
   private CapacityWarning() {}
 
@@ -14,6 +15,9 @@ final class CapacityWarning {
   static int after(Session session, Verb verb, String path, Map<String, String> given)
       throws Exception {
     session.calls().call(verb, path, given);
+    if (verb == Verb.POST) {
+      warnOfNoFailover(session, ServiceId.parse(given.getOrDefault("sid", "")));
+    }
     if (!starts(verb, given)) {
       return 0;
     }
@@ -28,6 +32,21 @@ final class CapacityWarning {
       return 0; // the guest is taken up all the same
     }
     return 0;
+  }
+
+  private static void warnOfNoFailover(Session session, ServiceId sid) {
+    try {
+      if (session.calls().call(Verb.GET, "/cluster/ha/quorate/why/" + sid, Map.of())
+              instanceof Map<?, ?> why
+          && why.get("no-failover") instanceof String reason) {
+        session.err().println("warning: " + sid + " cannot fail over: " + reason);
+      }
+    } catch (ApiException unknown) {
+      session
+          .err()
+          .println(
+              "warning: whether " + sid + " can fail over is not known: " + unknown.getMessage());
+    }
   }
 
   /** Whether the guest is wanted running, which is also the default. */

@@ -20,8 +20,8 @@ import org.quorate.model.NodeName;
  *
  * <p>States and every legal change between them in one round ({@code TransitionsTest} reads this
  * table). <em>May work</em>: manager status and resources readable, quorate, fresh, no service of
- * this node waits for it to be fenced, and there is something to manage. The state
- * lost_manager_lock is passed through within the round in which the lock is lost.
+ * this node waits for it to be fenced, its LRM is not unresponsive, and there is something to
+ * manage. The state lost_manager_lock is passed through within the round in which the lock is lost.
  *
  * <pre>
  * | from            | to              | trigger                                    |
@@ -29,7 +29,7 @@ import org.quorate.model.NodeName;
  * | wait_for_quorum | slave           | may work, manager lock not taken           |
  * | slave           | wait_for_quorum | may not work                               |
  * | slave           | master          | may work, manager lock taken               |
- * | master          | wait_for_quorum | manager lock lost, or idle for 91 rounds   |
+ * | master          | wait_for_quorum | lock lost, idle for 91 rounds, LRM silent  |
  * </pre>
  *
  * <p>Each round refreshes the lock first, then the watchdog: a master that cannot refresh stops
@@ -140,17 +140,29 @@ public final class Crm {
       case MASTER -> {
         if (!takeManagerLock()) {
           become(CrmState.LOST_MANAGER_LOCK);
+        } else if (isOwnLrmSilent()) {
+          report(HaEvent.problem("master_lrm_unresponsive"));
+          stepDown();
         } else if (!mayIdle()) {
           idleRounds = 0;
         } else if (++idleRounds > IDLE_ROUNDS_MAX) {
           idleRounds = 0;
           report(HaEvent.of("going_idle", "rounds", IDLE_ROUNDS_MAX));
-          commands.add(new CrmCommand.ReleaseManagerLock());
-          closeWatchdog();
-          become(CrmState.WAIT_FOR_QUORUM);
+          stepDown();
         }
       }
     }
+  }
+
+  private void stepDown() {
+    commands.add(new CrmCommand.ReleaseManagerLock());
+    closeWatchdog();
+    become(CrmState.WAIT_FOR_QUORUM);
+  }
+
+  /** Only another node can take this node's agent lock as proof, and so recover its services. */
+  private boolean isOwnLrmSilent() {
+    return reading.attendance().unresponsive().contains(reading.self());
   }
 
   private void work() {
@@ -223,7 +235,10 @@ public final class Crm {
       report(HaEvent.problem("manager_status_unreadable", "reason", "cfs_not_mounted"));
       return false;
     }
-    return reading.quorate() && reading.fresh() && status.fenced(reading.self()) == 0;
+    return reading.quorate()
+        && reading.fresh()
+        && status.fenced(reading.self()) == 0
+        && !isOwnLrmSilent();
   }
 
   private boolean mayWork() {

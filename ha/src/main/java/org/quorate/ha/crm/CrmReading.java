@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.Attendance;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
@@ -26,6 +27,7 @@ import org.quorate.model.ServiceId;
  * @param provenOff nodes the fencing ledger holds sufficient evidence of, for their current absence
  * @param placement what decides where services go
  * @param shutdownRequested this daemon was asked to end
+ * @param attendance what this node observed of the others before this round
  */
 public record CrmReading(
     long nowMs,
@@ -41,12 +43,47 @@ public record CrmReading(
     boolean commandsPending,
     Set<NodeName> provenOff,
     PlacementReading placement,
-    boolean shutdownRequested) {
+    boolean shutdownRequested,
+    Attendance attendance) {
 
   public CrmReading {
     nodes = List.copyOf(nodes);
     lrmStatuses = Map.copyOf(lrmStatuses);
     services = services == null ? null : Values.sorted(services);
     provenOff = Set.copyOf(provenOff);
+  }
+
+  /** Where nothing is observed between the rounds of a master. */
+  public CrmReading(
+      long nowMs,
+      long wallSeconds,
+      long entropy,
+      NodeName self,
+      boolean quorate,
+      boolean fresh,
+      List<NodeReading> nodes,
+      @Nullable ManagerStatus managerStatus,
+      Map<NodeName, LrmStatus> lrmStatuses,
+      @Nullable Map<ServiceId, ServiceConfig> services,
+      boolean commandsPending,
+      Set<NodeName> provenOff,
+      PlacementReading placement,
+      boolean shutdownRequested) {
+    this(
+        nowMs,
+        wallSeconds,
+        entropy,
+        self,
+        quorate,
+        fresh,
+        nodes,
+        managerStatus,
+        lrmStatuses,
+        services,
+        commandsPending,
+        provenOff,
+        placement,
+        shutdownRequested,
+        Attendance.UNKNOWN);
   }
 }

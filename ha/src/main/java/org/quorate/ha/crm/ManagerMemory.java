@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
-import org.quorate.model.ServiceId;
 
 /**
  * What a master carries from round to round beside {@code manager_status}, which it reads anew: a
@@ -19,9 +18,8 @@ import org.quorate.model.ServiceId;
  * @param schedulerMode as last told
  * @param rebalanceRounds rounds in a row in which the load was too uneven
  * @param groupMigrationRounds rounds until the next try to turn legacy groups into rules
- * @param freed nodes proven off whose agent lock was taken away for their present absence
- * @param returnsAfterMs services that could not go back after maintenance, and when it is tried
- *     again, by this node's monotonic clock
+ * @param freed nodes proven off whose agent lock was taken away for their present absence * @param
+ *     failedMigrations which are not ordered again for a while
  * @param rules the compiled rules and what they were compiled from; null = not yet
  */
 public record ManagerMemory(
@@ -32,17 +30,24 @@ public record ManagerMemory(
     int rebalanceRounds,
     int groupMigrationRounds,
     Set<NodeName> freed,
-    Map<ServiceId, Long> returnsAfterMs,
+    FailedMigrations failedMigrations,
     @Nullable RuleMemory rules) {
   public ManagerMemory {
     lastSeenMs = Map.copyOf(lastSeenMs);
     freed = Set.copyOf(freed);
-    returnsAfterMs = Map.copyOf(returnsAfterMs);
   }
 
   /** A new master has seen nobody yet. */
   static ManagerMemory initial(SchedulerMode mode) {
     return new ManagerMemory(
-        Map.of(), null, false, mode, 0, GroupMigration.FIRST_TRY_ROUNDS, Set.of(), Map.of(), null);
+        Map.of(),
+        null,
+        false,
+        mode,
+        0,
+        GroupMigration.FIRST_TRY_ROUNDS,
+        Set.of(),
+        FailedMigrations.NONE,
+        null);
   }
 }

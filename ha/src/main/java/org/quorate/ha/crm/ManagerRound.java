@@ -72,11 +72,8 @@ final class ManagerRound {
    */
   final TreeSet<NodeName> freed;
 
-  /**
-   * When services are tried to go back that could not after maintenance; past times are dropped at
-   * the round's beginning.
-   */
-  final Map<ServiceId, Long> returnsAfterMs;
+  /** Migrations that failed lately; {@link ServiceTable} adds to them. */
+  FailedMigrations failedMigrations;
 
   /** Results of jobs in all nodes' statuses by the uid they answer; read once for the round. */
   private final Map<String, JobResult> results = new HashMap<>();
@@ -106,8 +103,7 @@ final class ManagerRound {
     this.rebalanceRounds = memory.rebalanceRounds();
     this.groupMigrationRounds = memory.groupMigrationRounds();
     this.freed = new TreeSet<>(memory.freed());
-    this.returnsAfterMs = new HashMap<>(memory.returnsAfterMs());
-    this.returnsAfterMs.values().removeIf(atMs -> atMs <= reading.nowMs());
+    this.failedMigrations = memory.failedMigrations().at(reading.nowMs());
     this.rules = new RoundRules(this, memory.rules());
     this.scheduling = new RoundScheduling(this);
     for (NodeName node : nodes.keySet()) {
@@ -145,7 +141,7 @@ final class ManagerRound {
             rebalanceRounds,
             groupMigrationRounds,
             freed,
-            returnsAfterMs,
+            failedMigrations,
             rules.memory());
     return new Manager.Outcome(memory, true, everythingDisarmed);
   }
@@ -251,6 +247,52 @@ final class ManagerRound {
     return lrm != null && lrm.rechecks();
   }
 
+  /** Whether Quorate's LRM works on the node, beside whatever cluster file system. */
+  boolean isByQuorate(NodeName node) {
+    LrmStatus lrm = reading.lrmStatuses().get(node);
+    return lrm != null && lrm.isByQuorate();
+  }
+
+  /** Whether the node can become unresponsive: see {@link LrmStatus#reportsBack}. */
+  boolean reportsBack(NodeName node) {
+    LrmStatus lrm = reading.lrmStatuses().get(node);
+    return lrm != null && lrm.reportsBack();
+  }
+
+  /** Whether the service's guest surely ends with the lease of its node. */
+  boolean isGuarded(ServiceRecord service) {
+    return service.isMarked(ServiceRecord.GUARDED)
+        || reportsBack(service.node()) && (service.running() || result(service) != null);
+  }
+
+  /** The observation may be older than this round's files. */
+  boolean isUnresponsive(NodeName node) {
+    LrmStatus lrm = reading.lrmStatuses().get(node);
+    return reading.attendance().unresponsive().contains(node)
+        && lrm != null
+        && lrm.stopsByItself()
+        && disarm == null;
+  }
+
+  /** Stores which nodes are unresponsive, for their LRMs and for the next master. */
+  void listUnresponsive() {
+    List<String> names =
+        reading.attendance().unresponsive().stream()
+            .filter(this::isUnresponsive)
+            .map(NodeName::value)
+            .sorted()
+            .toList();
+    Object before =
+        names.isEmpty()
+            ? extra.remove(ManagerStatus.UNRESPONSIVE)
+            : extra.put(ManagerStatus.UNRESPONSIVE, names);
+    for (String name : names) {
+      if (!(before instanceof List<?> listed && listed.contains(name))) {
+        report(HaEvent.of("node_unresponsive", "subject", new NodeName(name)));
+      }
+    }
+  }
+
   ServiceRecord record(ServiceId sid) {
     return Objects.requireNonNull(services.get(sid), "a service under work has a record");
   }
@@ -292,6 +334,9 @@ final class ManagerRound {
         before.changedTo(next, uids.next()).withTarget(target).withTimeout(timeout);
     if (before.isMarked(ServiceRecord.RECOVERED)) {
       after = after.marked(ServiceRecord.RECOVERED);
+    }
+    if (next != ServiceState.FREEZE && isGuarded(before)) {
+      after = after.marked(ServiceRecord.GUARDED);
     }
     put(sid, at == null ? after : after.withNode(at));
     scheduling.moved(sid);

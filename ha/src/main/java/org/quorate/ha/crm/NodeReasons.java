@@ -42,6 +42,12 @@ public record NodeReasons(
                   .storages()
                   .lack(sid, node)
                   .or(() -> replicas.refusal(sid, record, node))
+                  .or(
+                      () ->
+                          placement
+                              .starts()
+                              .refusal(sid, node)
+                              .map(why -> "cannot start it: " + why))
                   .orElse("cannot reach its disks")
               : "is not allowed by rule " + nodeRule(rules, sid);
       case LOWER_PRIORITY ->

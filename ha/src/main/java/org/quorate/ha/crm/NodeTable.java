@@ -6,11 +6,13 @@ import org.quorate.ha.NodeReading;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 
 /**
- * States of the nodes. A node without an entry counts as unknown; to fence and back to unknown it
- * goes in {@link Fencing}. {@code TransitionsTest} reads this table:
+ * States of the nodes. A node without an entry counts as unknown, and one whose LRM is unresponsive
+ * is not up; to fence and back to unknown it goes in {@link Fencing}. {@code TransitionsTest} reads
+ * this table:
  *
  * <pre>
  * | from        | to          | trigger                                                   |
@@ -41,18 +43,24 @@ final class NodeTable {
   }
 
   void update() {
+    round.listUnresponsive();
+    round.reading.attendance().absentSinceMs().forEach(round.lastSeenMs::putIfAbsent);
     for (NodeReading node : round.reading.nodes()) {
-      if (node.up()) {
+      if (isUp(node)) {
         round.lastSeenMs.put(node.name(), round.reading.nowMs());
         present(node.name());
       }
     }
     for (NodeName node : List.copyOf(round.nodes.keySet())) {
       NodeReading seen = round.seen(node);
-      if (seen == null || !seen.up()) {
+      if (seen == null || !isUp(seen)) {
         absent(node, seen == null);
       }
     }
+  }
+
+  private boolean isUp(NodeReading node) {
+    return node.up() && !round.isUnresponsive(node.name());
   }
 
   private void present(NodeName node) {
@@ -102,10 +110,15 @@ final class NodeTable {
   }
 
   /**
-   * Whether the node's services count as lost: proven off, switched off in order, or away for
-   * {@link #FENCE_DELAY_MS} by this master's own watch and not unguarded.
+   * Whether the service counts as lost with its node: proven off, switched off in order, or away
+   * for {@link #FENCE_DELAY_MS} by this node's own watch and not unguarded. A member that is
+   * unresponsive loses only the services that its lease covered.
    */
-  boolean isLost(NodeName node) {
+  boolean isLost(ServiceRecord service) {
+    NodeName node = service.node();
+    if (round.isUnresponsive(node) && (round.isMember(node) || round.isGuarded(service))) {
+      return round.isGuarded(service);
+    }
     return !round.isOnline(node)
         && (round.isProvenOff(node)
             || isSwitchedOff(node)
@@ -121,7 +134,7 @@ final class NodeTable {
   /** Its services may run on, and nobody resets it. */
   private boolean isUnguarded(NodeName node) {
     LrmStatus lrm = round.reading.lrmStatuses().get(node);
-    return lrm != null && lrm.unguarded();
+    return lrm != null && !lrm.stopsByItself();
   }
 
   private boolean awayFor(NodeName node, long delayMs) {

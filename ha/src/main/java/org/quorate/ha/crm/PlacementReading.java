@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.ha.placement.NodeMemory;
 import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.StartPlaces;
 import org.quorate.ha.placement.StoragePlaces;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.CompiledRules;
@@ -33,6 +34,7 @@ import org.quorate.model.config.Sites;
  * @param replicas of disks that only one node has
  * @param sites where the nodes stand
  * @param storages that are away from some node
+ * @param starts where guests cannot start
  */
 public record PlacementReading(
     RulesFile rules,
@@ -43,7 +45,8 @@ public record PlacementReading(
     Map<NodeName, String> versions,
     ReplicaPlaces replicas,
     Sites sites,
-    StoragePlaces storages) {
+    StoragePlaces storages,
+    StartPlaces starts) {
 
   public PlacementReading {
     versions = Map.copyOf(versions);
@@ -66,7 +69,8 @@ public record PlacementReading(
         versions,
         ReplicaPlaces.NONE,
         Sites.NONE,
-        StoragePlaces.NONE);
+        StoragePlaces.NONE,
+        StartPlaces.NONE);
   }
 
   /** The rules with those of the groups, which these services belong to. */
@@ -86,7 +90,9 @@ public record PlacementReading(
   /** The rules, within which services go only where their disks are. */
   CompiledRules within(
       CompiledRules all, Map<NodeName, NodeState> nodes, Map<ServiceId, ServiceRecord> services) {
-    return storages.within(replicas.within(all, services), nodes.keySet(), services);
+    CompiledRules withDisks =
+        storages.within(replicas.within(all, services), nodes.keySet(), services);
+    return starts.within(withDisks, nodes.keySet(), services);
   }
 
   /** Where a master places these services: rules, groups and disks together. */
@@ -100,7 +106,13 @@ public record PlacementReading(
   /** The same with other replicas. */
   public PlacementReading with(ReplicaPlaces other) {
     return new PlacementReading(
-        rules, groups, digest, settings, loads, versions, other, sites, storages);
+        rules, groups, digest, settings, loads, versions, other, sites, storages, starts);
+  }
+
+  /** The same with other knowledge of where guests can start. */
+  public PlacementReading with(StartPlaces other) {
+    return new PlacementReading(
+        rules, groups, digest, settings, loads, versions, replicas, sites, storages, other);
   }
 
   /** No rules, nothing measured: services are counted. */

@@ -1,6 +1,8 @@
 package org.quorate.ha.crm;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -13,12 +15,14 @@ import org.quorate.ha.placement.Preference;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.placement.ReplicaPlaces;
 import org.quorate.ha.placement.ReplicatedGuest;
+import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.scheduling.Occupancy;
 import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.ha.scheduling.Usage;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.replication.ReplicaState;
@@ -88,6 +92,11 @@ final class RoundScheduling {
   /** The node for the service; empty when none is eligible. */
   Optional<NodeName> choose(ServiceId sid, Preference preference) {
     ServiceRecord service = round.record(sid);
+    Optional<NodeName> able =
+        preference == Preference.NONE ? nodeThatCanStart(sid, service) : Optional.empty();
+    if (able.isPresent()) {
+      return able;
+    }
     if (preference == Preference.NONE && staysWithoutBeingAsked(sid, service)) {
       return Optional.of(service.node());
     }
@@ -100,14 +109,50 @@ final class RoundScheduling {
     return choice.node();
   }
 
+  /** For a guest that waits for something on its node: another node that found no obstacle. */
+  private Optional<NodeName> nodeThatCanStart(ServiceId sid, ServiceRecord service) {
+    Set<NodeName> ready = round.reading.placement().starts().readyInsteadOf(sid, service.node());
+    ServiceConfig config = round.configs.get(sid);
+    if (ready.isEmpty() || config == null || config.maxRelocate() == 0) {
+      return Optional.empty();
+    }
+    return selection(sid, rules(sid).within(Map.of(sid, ready)))
+        .choose(sid, service, true, Preference.BEST_SCORE)
+        .node();
+  }
+
+  /** Whether the service cannot go to the node now, for a reason that passes. */
+  boolean isAvoidedForNow(ServiceId sid, NodeName node) {
+    PlacementReading placement = round.reading.placement();
+    return round.failedMigrations.isPaused(sid, node, round.reading.nowMs())
+        || placement.starts().obstacle(sid, node).isPresent()
+        || placement.storages().lack(sid, node).isPresent();
+  }
+
+  /** Without the nodes to which it failed to migrate a moment ago; a recovery is no migration. */
+  private CompiledRules rules(ServiceId sid) {
+    ServiceRecord service = round.record(sid);
+    CompiledRules rules = round.rules.withinReplicas(sid, service);
+    if (service.state() == ServiceState.RECOVERY || round.failedMigrations.pauses().isEmpty()) {
+      return rules;
+    }
+    Set<NodeName> open = new HashSet<>(round.nodes.keySet());
+    boolean fewer =
+        open.removeIf(
+            node ->
+                !node.equals(service.node())
+                    && round.failedMigrations.isPaused(sid, node, round.reading.nowMs()));
+    return fewer ? rules.within(Map.of(sid, open)) : rules;
+  }
+
   private NodeSelection selection(ServiceId sid) {
+    return selection(sid, rules(sid));
+  }
+
+  private NodeSelection selection(ServiceId sid, CompiledRules rules) {
     PlacementReading placement = round.reading.placement();
     return new NodeSelection(
-        round.rules.withinReplicas(sid, round.record(sid)),
-        usage(),
-        round.services,
-        placement.sites(),
-        placement.replicas());
+        rules, usage(), round.services, placement.sites(), placement.replicas());
   }
 
   /** Reports the replica that the service is about to be recovered from, and every newer one. */

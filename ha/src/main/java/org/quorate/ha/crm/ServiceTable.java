@@ -18,8 +18,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * States of the services. <em>Lost</em>: the node is proven off, or away for 60 s. {@code
- * TransitionsTest} reads this table:
+ * States of the services. <em>Lost</em>: the node is proven off, unresponsive, or away for 60 s.
+ * {@code TransitionsTest} reads this table:
  *
  * <pre>
  * | from                  | to                    | trigger                                                 |
@@ -70,9 +70,6 @@ import org.quorate.model.ServiceId;
 final class ServiceTable {
   /** Field of a service on its way back after maintenance: should it fail, it is tried again. */
   static final String RETURNS = "quorate_returns";
-
-  /** Pause between two tries to bring a service back after maintenance. */
-  static final long RETURN_AGAIN_MS = 60_000;
 
   private final ManagerRound round;
   private final NodeTable nodes;
@@ -143,7 +140,7 @@ final class ServiceTable {
   }
 
   private void fenceIfLost(ServiceId sid) {
-    if (nodes.isLost(round.record(sid).node())) {
+    if (nodes.isLost(round.record(sid))) {
       round.change(sid, ServiceState.FENCE);
     }
   }
@@ -193,7 +190,10 @@ final class ServiceTable {
         round.change(sid, wanted(sid), service.node(), null, null);
         if (service.isMarked(RETURNS)) {
           round.put(sid, round.record(sid).withMaintenanceNode(service.target()));
-          round.returnsAfterMs.put(sid, round.reading.nowMs() + RETURN_AGAIN_MS);
+        }
+        NodeName target = service.target();
+        if (target != null && round.isByQuorate(service.node())) {
+          round.failedMigrations = round.failedMigrations.with(sid, target, round.reading.nowMs());
         }
       }
     }
@@ -221,7 +221,7 @@ final class ServiceTable {
     if (requested == RequestedState.DISABLED) {
       return;
     }
-    if (nodes.isLost(node) && round.node(node) != NodeState.MAINTENANCE) {
+    if (nodes.isLost(round.record(sid)) && round.node(node) != NodeState.MAINTENANCE) {
       round.change(sid, ServiceState.FENCE);
     } else if (requested == RequestedState.STARTED) {
       round.change(sid, ServiceState.REQUEST_START, node, null, null);
@@ -299,7 +299,7 @@ final class ServiceTable {
   private void started(ServiceId sid) {
     NodeName node = round.record(sid).node();
     if (!round.isOnline(node)) {
-      if (nodes.isLost(node)) {
+      if (nodes.isLost(round.record(sid))) {
         round.change(sid, ServiceState.FENCE);
       }
       if (round.node(node) != NodeState.MAINTENANCE) {
@@ -367,12 +367,17 @@ final class ServiceTable {
       }
       round.put(
           sid,
-          service.withFailedNodes(List.of()).withRunning(true).unmarked(ServiceRecord.RECOVERED));
+          service
+              .withFailedNodes(List.of())
+              .withRunning(true)
+              .unmarked(ServiceRecord.RECOVERED)
+              .unmarked(ServiceRecord.GUARDED));
       return Preference.NONE;
     }
     List<NodeName> failed = new ArrayList<>(service.failedNodes());
     failed.add(service.node());
-    round.put(sid, service.withRunning(false).withFailedNodes(failed));
+    ServiceRecord down = service.withRunning(false).withFailedNodes(failed);
+    round.put(sid, round.isGuarded(service) ? down.marked(ServiceRecord.GUARDED) : down);
     if (result != ExitCode.ERROR && result != ExitCode.WRONG_NODE) {
       round.report(HaEvent.problem("unrecoverable_exit_code", "service", sid, "exit_code", result));
       round.change(sid, ServiceState.ERROR);
@@ -397,13 +402,15 @@ final class ServiceTable {
     NodeName maintenance = service.maintenanceNode();
     Optional<NodeName> chosen = round.scheduling.choose(sid, preference);
     boolean returns = chosen.isPresent() && chosen.get().equals(maintenance);
-    boolean later = round.returnsAfterMs.getOrDefault(sid, Long.MIN_VALUE) > round.reading.nowMs();
-    if (chosen.isPresent() && !chosen.get().equals(current) && !(returns && later)) {
+
+    if (chosen.isPresent() && !chosen.get().equals(current)) {
       NodeName to = chosen.get();
       if (returns) {
         round.report(HaEvent.of("maintenance_return", "service", sid, "to", to));
         round.put(sid, service.withMaintenanceNode(null));
-      } else if (maintenance != null && !current.equals(maintenance)) {
+      } else if (maintenance != null
+          && !current.equals(maintenance)
+          && !round.scheduling.isAvoidedForNow(sid, maintenance)) {
         round.report(
             HaEvent.of("maintenance_fallback_dropped", "service", sid, "fallback", maintenance));
         round.put(sid, service.withMaintenanceNode(null));
@@ -411,7 +418,7 @@ final class ServiceTable {
       ServiceState how = sid.type().equals("vm") ? ServiceState.MIGRATE : ServiceState.RELOCATE;
       announceMotion(sid, how.text(), to, "scheduler");
       round.change(sid, how, current, to, null);
-      if (returns && round.rechecks(current)) { // foreign managers do not know the field
+      if (returns && round.isByQuorate(current)) { // foreign managers do not know the field
         round.put(sid, round.record(sid).marked(RETURNS));
       }
       return;
@@ -455,8 +462,11 @@ final class ServiceTable {
     round.configs.put(sid, config.withHome(to));
     round.put(sid, service.withNode(to));
     round.change(sid, wanted(sid), to, null, null);
-    if (round.isProvenOff(service.node())) {
+    if (round.isProvenOff(service.node()) || round.isUnresponsive(service.node())) {
       round.put(sid, round.record(sid).marked(ServiceRecord.RECOVERED));
+    }
+    if (round.reportsBack(to)) {
+      round.put(sid, round.record(sid).marked(ServiceRecord.GUARDED));
     }
   }
 }

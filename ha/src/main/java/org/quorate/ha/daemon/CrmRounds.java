@@ -9,7 +9,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.ha.Answers;
 import org.quorate.ha.CommandBatch;
@@ -29,8 +31,13 @@ import org.quorate.ha.files.NodeLoads;
 import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.files.Resources;
+import org.quorate.ha.files.StartReportJson;
 import org.quorate.ha.files.StorageAbsences;
+import org.quorate.ha.files.TieFiles;
+import org.quorate.ha.locks.ClusterLocks;
+import org.quorate.ha.placement.HostTies;
 import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.StartPlaces;
 import org.quorate.ha.round.CrmLocks;
 import org.quorate.ha.round.LeaseRules;
 import org.quorate.ha.round.StatusRewriting;
@@ -38,7 +45,9 @@ import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watch.SignOfLife;
@@ -65,6 +74,8 @@ final class CrmRounds implements Rounds.Round {
   private final StatusRewriting<ManagerStatus> rewriting = new StatusRewriting<>();
   private final PlacementFiles placementFiles;
   private final ReplicaFiles replicaFiles;
+  private final TieFiles tieFiles;
+  private final WatchedNodes watched;
   private final NodeLoads loads;
   private final CrmLocks locks;
 
@@ -83,12 +94,14 @@ final class CrmRounds implements Rounds.Round {
   /** Set once, by the machine's last command. */
   private volatile boolean ended;
 
-  CrmRounds(Node node, HaSettings settings) {
+  CrmRounds(Node node, HaSettings settings, BooleanSupplier leasesCount, Runnable wake) {
     this.node = node;
     this.settings = settings;
     this.locks = new CrmLocks(node.self());
     this.placementFiles = new PlacementFiles(node.files());
     this.replicaFiles = new ReplicaFiles(node.files());
+    this.tieFiles = new TieFiles(node.files());
+    this.watched = new WatchedNodes(node, leasesCount, wake);
     this.loads = new NodeLoads(node.files(), node.cluster()::published);
   }
 
@@ -97,7 +110,12 @@ final class CrmRounds implements Rounds.Round {
     return known;
   }
 
-  /** Services that are not to run, as last read. */
+  /** The rounds that watch absences and locks for this CRM. */
+  WatchedNodes watched() {
+    return watched;
+  }
+
+  /** Services that are not to run, or cannot on any other node, as last read. */
   Set<ServiceId> unwanted() {
     return unwanted;
   }
@@ -160,17 +178,24 @@ final class CrmRounds implements Rounds.Round {
       }
     }
     Resources resources = reader.read(HaFiles.RESOURCES, files::resources);
+    StartPlaces starts = starts(reader, resources, nodes);
     if (resources != null) {
       resources.problems().forEach(problem -> once.warn(problem));
       resources.homeless().forEach(problem -> once.warn(problem));
       unwanted =
           resources.managed().entrySet().stream()
-              .filter(service -> service.getValue().requested() != RequestedState.STARTED)
+              .filter(
+                  service ->
+                      service.getValue().requested() != RequestedState.STARTED
+                          || starts.pin(service.getKey()).isPresent())
               .map(Map.Entry::getKey)
               .collect(Collectors.toUnmodifiableSet());
     }
-    PlacementReading placement = placement(reader, nodes);
+    PlacementReading placement = placement(reader, nodes).with(starts);
     Boolean pending = reader.read(HaFiles.COMMANDS, files::commandsPending);
+    if (status != null && reader.fresh()) {
+      watched.read(status, lrms);
+    }
     return new CrmReading(
         node.monotonicMs().getAsLong(),
         Instant.now().getEpochSecond(),
@@ -185,7 +210,18 @@ final class CrmRounds implements Rounds.Round {
         pending != null && pending,
         node.fencer().provenOff(),
         placement,
-        shutdown);
+        shutdown,
+        watched.attendance(known));
+  }
+
+  private StartPlaces starts(
+      Reader reader, @Nullable Resources resources, List<NodeReading> nodes) {
+    List<NodeName> up = names(nodes);
+    Map<ServiceId, ServiceConfig> services = resources == null ? Map.of() : resources.managed();
+    Map<ServiceId, HostTies> ties =
+        reader.read("the guests' disks", () -> tieFiles.read(services, home -> !up.contains(home)));
+    return new StartPlaces(
+        ties == null ? Map.of() : ties, StartReportJson.shown(up, node.cluster()::published));
   }
 
   private Answers answer(Answers answers, Question question) throws Exception {
@@ -320,6 +356,7 @@ final class CrmRounds implements Rounds.Round {
       node.files().write(status);
       rewriting.written(status.withTimestamp(0), now);
       known = status;
+      watched.written(status);
     }
   }
 
@@ -329,6 +366,12 @@ final class CrmRounds implements Rounds.Round {
       once.warn(event.toString(), event.toString());
     } else {
       LOG.info("{}", event);
+    }
+    if (event.event().equals("node_unresponsive")) {
+      node.cluster()
+          .log(
+              event.fields().get("subject")
+                  + " is a member, but its HA manager does not keep its lock: its HA guests are recovered on other nodes. See 'pvecm status' and 'journalctl -u quorate-ha' there");
     }
     if (event.event().equals("fence_acknowledged")
         && event.fields().get("subject") instanceof NodeName subject
@@ -352,6 +395,7 @@ final class CrmRounds implements Rounds.Round {
   void changed(String path) {
     loads.changed(path);
     replicaFiles.changed(path);
+    tieFiles.changed(path);
   }
 
   /** Whether a change of this file may matter to the CRM. */
@@ -363,7 +407,17 @@ final class CrmRounds implements Rounds.Round {
       default ->
           path.equals("priv/lock/" + LockName.MANAGER.directory())
                   && memory.state() != CrmState.MASTER
-              || path.endsWith("/lrm_status") && memory.state() == CrmState.MASTER;
+              || (path.endsWith("/lrm_status") || isLockOfAFencedNode(path))
+                  && memory.state() == CrmState.MASTER;
     };
+  }
+
+  /** A lock that has run out is dropped on request, and can be taken a moment later. */
+  private boolean isLockOfAFencedNode(String path) {
+    return known.nodes().entrySet().stream()
+        .anyMatch(
+            one ->
+                one.getValue() == NodeState.FENCE
+                    && path.equals(ClusterLocks.path(LockName.agent(one.getKey()))));
   }
 }

@@ -55,6 +55,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final HealthRounds health;
   private final Rounds healthRounds;
   private final Rounds storageRounds;
+  private final Rounds startRounds;
+  private final Rounds watchRounds;
   private final Rounds agentLease;
   private final Rounds managerLease;
   private final Guests guests;
@@ -111,18 +113,24 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             watchdog,
             new OwnLedger(self, files, cluster, guard::stopAll, agents, HaNode::monotonicMs),
             HaNode::monotonicMs);
-    this.crm = new CrmRounds(node, settings);
+    this.crm = new CrmRounds(node, settings, this::leasesCount, this::wakeCrm);
     Remedies remedies = new Remedies();
     this.lrm = new LrmRounds(node, settings, guests, guard, readiness, remedies, this::wakeLrm);
     this.health =
         new HealthRounds(
-            node, lrm::lastRound, new HealthLooks(look, this::wakeHealth), remedies, this::wakeLrm);
+            node,
+            lrm::lastRound,
+            new HealthLooks(look, guests::isPaused, this::wakeHealth),
+            remedies,
+            this::wakeLrm);
     this.healthRounds = new Rounds("health", settings.period(), health);
     this.storageRounds =
         new Rounds(
             "storages",
             settings.period(),
             new StorageRounds(node, storages, lrm::lastRound, remedies, this::wakeLrm));
+    this.watchRounds = new Rounds("nodes", settings.period(), crm.watched());
+    this.startRounds = new Rounds("starts", settings.period(), lrm.starts());
     this.agentLease = lease("lrm-lease", Holder.LRM, LockName.agent(self), this::wakeLrm);
     this.managerLease = lease("crm-lease", Holder.CRM, LockName.MANAGER, this::wakeCrm);
     this.fencer = new FencerRounds(node, crm, lrm::leasesCount, this::wakeFencer);
@@ -214,6 +222,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
         lrmRounds,
         healthRounds,
         storageRounds,
+        startRounds,
+        watchRounds,
         agentLease,
         managerLease);
   }
@@ -225,6 +235,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   /** The same for all processes since boot, and counting while the host sleeps. */
   private static long monotonicMs() {
     return SystemCalls.bootMs();
+  }
+
+  private boolean leasesCount() {
+    return lrm.leasesCount();
   }
 
   private void wakeFencer() {
@@ -254,6 +268,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
 
   @Override
   public void membership() {
+    var unused = crm.watched().view();
+    watchRounds.wake();
     lrm.membership();
     lostHolds.wake();
     lossReads.wake();

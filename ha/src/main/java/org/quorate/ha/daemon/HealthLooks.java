@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import org.quorate.ha.guestcalls.LocalApi;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.ha.probe.HealthReading.Answer;
@@ -31,6 +32,7 @@ final class HealthLooks {
   }
 
   private final Look look;
+  private final Predicate<ServiceId> paused;
   private final Runnable wake;
   private final Semaphore turns = new Semaphore(LOOKS_AT_ONCE_MAX, true);
 
@@ -40,7 +42,11 @@ final class HealthLooks {
   /** The last failure of each guest that had one; never removed, so that people see when it was. */
   private final Map<ServiceId, ShownHealth.Failure> failed = new ConcurrentHashMap<>();
 
-  HealthLooks(Look look, Runnable wake) {
+  /**
+   * @param paused whether a guest is paused, so that its silence says nothing
+   */
+  HealthLooks(Look look, Predicate<ServiceId> paused, Runnable wake) {
+    this.paused = paused;
     this.look = look;
     this.wake = wake;
   }
@@ -103,6 +109,10 @@ final class HealthLooks {
   }
 
   private Answer silent(HealthCheck check, IOException why) {
+    if (paused.test(check.service())) {
+      failed(check, "the guest is paused");
+      return Answer.UNKNOWN;
+    }
     LOG.info("{}: {} did not answer: {}", check.service(), check.probe().shown(), why.getMessage());
     failed(check, String.valueOf(why.getMessage()));
     return Answer.SILENT;

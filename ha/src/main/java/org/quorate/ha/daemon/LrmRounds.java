@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.order.OrderFile;
+import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.readiness.Readiness;
 import org.quorate.ha.round.StatusRewriting;
 import org.quorate.ha.status.JobResult;
@@ -62,6 +64,7 @@ final class LrmRounds implements Rounds.Round {
   private final OwnLease lease;
   private final ArmedLock lock;
   private final StartOrders orders;
+  private final StartRounds starts;
   private final LockedGuests lockedGuests;
   private final LogOnce once = new LogOnce(LOG);
 
@@ -116,6 +119,7 @@ final class LrmRounds implements Rounds.Round {
     this.lock = new ArmedLock(node, once);
     guard.ordersBy(jobs::cancelStarts);
     this.orders = new StartOrders(node, readiness, wake);
+    this.starts = new StartRounds(node, guests, this::lastRound, wake);
     this.lockedGuests =
         new LockedGuests(node.files(), node.self(), settings.run().resolve("ha-locks"));
   }
@@ -126,6 +130,11 @@ final class LrmRounds implements Rounds.Round {
   /** The last round that was not ended early. */
   Optional<LastRound> lastRound() {
     return Optional.ofNullable(lastRound);
+  }
+
+  /** The rounds that watch guests which cannot start here. */
+  StartRounds starts() {
+    return starts;
   }
 
   /** Nodes came or went. */
@@ -222,6 +231,8 @@ final class LrmRounds implements Rounds.Round {
         status,
         resources == null ? Map.of() : resources.managed(),
         running == null ? Set.of() : running);
+    Set<ServiceId> waiting = new HashSet<>(orders.waiting());
+    waiting.addAll(starts.blocked());
     return new LrmReading(
         node.monotonicMs().getAsLong(),
         Instant.now().getEpochSecond(),
@@ -235,7 +246,7 @@ final class LrmRounds implements Rounds.Round {
         shutdown,
         workers == null ? LrmReading.MAX_WORKERS_DEFAULT : workers,
         node.cluster().info().filter(now -> !now.foreign()).isPresent(),
-        orders.waiting(),
+        waiting,
         true,
         toldUnguarded(reader),
         remedies.open(),
@@ -318,7 +329,8 @@ final class LrmRounds implements Rounds.Round {
 
   private void carryOut(LrmCommand command) throws IOException {
     switch (command) {
-      case LrmCommand.StartGuest(var job) -> jobs.start(job, isRecovered(job.service()));
+      case LrmCommand.StartGuest(var job) ->
+          jobs.start(job, isRecovered(job.service()), starts::isBlocked);
       case LrmCommand.StopGuest(var job) -> jobs.stop(job);
       case LrmCommand.StopUnhealthy(var job) -> {
         remedies.take(job.service());
@@ -347,7 +359,8 @@ final class LrmRounds implements Rounds.Round {
     if (promised.isEmpty() || !node.quorate()) {
       return;
     }
-    LrmStatus status = promised.get().telling(orders.ready()).byQuorate();
+    LrmStatus status =
+        promised.get().telling(orders.ready()).withoutWatchdogIf(hasNoWatchdog()).byQuorate();
     long now = node.monotonicMs().getAsLong();
     if (!rewriting.due(
         undated(status),
@@ -365,6 +378,13 @@ final class LrmRounds implements Rounds.Round {
     } catch (IOException failed) {
       once.warn("lrm_status", "lrm_status cannot be written: " + failed.getMessage());
     }
+  }
+
+  private boolean hasNoWatchdog() {
+    return node.watchdog()
+        .terms()
+        .filter(terms -> terms.driver().equals(ProfileSettings.WATCHDOG_NONE))
+        .isPresent();
   }
 
   /** The others can read this node's promise and results. */

@@ -8,8 +8,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.lease.Lease;
 import org.quorate.ha.order.StartWait;
 import org.quorate.ha.placement.Ranking;
+import org.quorate.ha.placement.StartPlaces;
 import org.quorate.ha.placement.StoragePlaces;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.Disarm;
@@ -29,6 +31,11 @@ public final class Why {
   private static final int LOCK_SECONDS = 120;
 
   /**
+   * From a lock's end to the start: a new master's round, and the one that takes the agent lock.
+   */
+  private static final int TAKEOVER_SECONDS = 20;
+
+  /**
    * What is known beside the situation.
    *
    * @param managed the service stands in the resources file, whether its guest exists or not
@@ -39,6 +46,7 @@ public final class Why {
    * @param probe of the service; empty = it has none
    * @param lock what operation has the guest locked, by its configuration; empty = none
    * @param nowSeconds wall time
+   * @param downtime why its guest does not run as the record says
    */
   public record Facts(
       boolean managed,
@@ -48,7 +56,8 @@ public final class Why {
       List<StartWait> waits,
       Optional<ProbeSentences.Facts> probe,
       String lock,
-      long nowSeconds) {
+      long nowSeconds,
+      Optional<Downtime> downtime) {
     public Facts {
       lostForSeconds = Map.copyOf(lostForSeconds);
       past = List.copyOf(past);
@@ -63,7 +72,7 @@ public final class Why {
   private final List<String> waitsFor = new ArrayList<>();
   private final List<String> next = new ArrayList<>();
 
-  /** The guest has replicated disks and no usable replica; set before its state is explained. */
+  /** The guest is tied to its node or has no usable replica; set before its state is explained. */
   private boolean cannotFailOver;
 
   private Why(Situation situation, ServiceId sid, Facts facts) {
@@ -105,7 +114,8 @@ public final class Why {
       if (failover.isPresent() && !situation.online().contains(record.node())) {
         nodes = failover.get().nodes();
       }
-      cannotFailOver = failover.filter(known -> known.chosen().isEmpty()).isPresent();
+      cannotFailOver =
+          failover.filter(known -> known.chosen().isEmpty()).isPresent() || pin().isPresent();
       locked(record);
       state(config, record, ranking);
       failover.ifPresent(known -> replicas(known, record));
@@ -113,7 +123,9 @@ public final class Why {
     }
     return explained(
         record != null ? record.node() : config != null ? config.home() : null,
-        record == null ? "not taken up" : record.state().text(),
+        record == null
+            ? "not taken up"
+            : facts.downtime().map(Downtime::state).orElse(record.state().text()),
         nodes);
   }
 
@@ -193,6 +205,12 @@ public final class Why {
         fenced(node);
       }
       case RECOVERY -> {
+        if (pin().isPresent() && !situation.online().contains(node)) {
+          because.add("its node " + node + " is off, and " + pin().get());
+          waitsFor.add(node + " to return");
+          next.add("it is started again when " + node + " is back");
+          return;
+        }
         because.add(
             situation.online().contains(node)
                     && situation.placement().replicas().guest(sid).isPresent()
@@ -219,6 +237,10 @@ public final class Why {
                 + " --state disabled', then '--state started'");
       }
     }
+  }
+
+  private Optional<String> pin() {
+    return situation.placement().starts().pin(sid);
   }
 
   private void replicas(FailoverSentences failover, ServiceRecord record) {
@@ -270,6 +292,11 @@ public final class Why {
       lost(node);
       return;
     }
+    if (facts.downtime().isPresent()) {
+      down(facts.downtime().get(), config, node);
+      return;
+    }
+    pin().ifPresent(pin -> because.add("it cannot fail over: " + pin));
     if (!record.failedNodes().isEmpty()) {
       because.add(
           "starting it failed on "
@@ -303,6 +330,29 @@ public final class Why {
     NodeName home = record.maintenanceNode();
     if (home != null && !home.equals(node)) {
       next.add("it returns to " + home + " when that node's maintenance ends");
+    }
+  }
+
+  private void down(Downtime downtime, ServiceConfig config, NodeName node) {
+    because.add("it " + downtime.why());
+    StartPlaces starts = situation.placement().starts();
+    if (starts.awaited(sid, node).isPresent()) {
+      waitsFor.add(starts.awaited(sid, node).get() + ", on " + node);
+      boolean stays = config.maxRelocate() == 0 || pin().isPresent();
+      next.add(
+          "it starts by itself when that is over"
+              + (stays ? "" : ", or on another node that can start it")
+              + "; no start is attempted or counted until then");
+    } else if (downtime.state().equals("waiting")) {
+      waitsFor.add("the HA manager of " + node + " to work again, or its lease to run out");
+      next.add(
+          "it is then started on "
+              + node
+              + ", or recovered on another node if "
+              + node
+              + " ever had it under its lease");
+    } else {
+      impaired(node);
     }
   }
 
@@ -367,9 +417,13 @@ public final class Why {
   private void fenced(NodeName node) {
     Situation.Member member = situation.members().get(node);
     boolean device = member != null && member.fenceable();
+    if (member != null) {
+      because.addAll(member.fenceWarnings());
+    }
     LrmStatus lrm = situation.lrms().get(node);
-    if (lrm != null && lrm.unguarded()) {
-      unguarded(node, device);
+    if (lrm != null && !lrm.stopsByItself()) {
+      unguarded(
+          node, device, lrm.unguarded() ? "was lost while HA was disarmed" : "has no watchdog");
       return;
     }
     OptionalLong promise = lrm == null ? OptionalLong.empty() : lrm.promise();
@@ -378,23 +432,29 @@ public final class Why {
             ? "proof that " + node + " is off: its fence device is asked, else its time runs out"
             : promise.isPresent()
                 ? "the lease of " + node + " to run out, after which it has stopped by itself"
-                : "the lock of " + node + " to run out, as it has no fence device");
+                : "the lock of " + node + " to run out, as it has no verified fence device");
     if (cannotFailOver) {
       next.add("it is started again when " + node + " is back");
       return;
     }
-    long most = promise.isPresent() ? promise.getAsLong() / 1_000 : LOCK_SECONDS;
+    if (!situation.count(situation.online()).isQuorate()) {
+      next.add("nothing is started until the cluster has quorum again: see 'pvecm status'");
+      return;
+    }
+    long most =
+        (promise.isPresent() ? Lease.deadlineMs(promise.getAsLong()) / 1_000 : LOCK_SECONDS)
+            + TAKEOVER_SECONDS;
     Long since = facts.lostForSeconds().get(node);
     long left = since == null ? most : Math.max(0, most - since);
     next.add(
         "it is started elsewhere as soon as "
             + node
             + " is proven off, "
-            + (left == 0 ? "which is due now" : "at the latest in about " + (left + 10) + " s"));
+            + (left == 0 ? "which is due now" : "at the latest in about " + left + " s"));
   }
 
   /** No time proves anything then: nobody resets the node. */
-  private void unguarded(NodeName node, boolean device) {
+  private void unguarded(NodeName node, boolean device, String why) {
     waitsFor.add(
         device
             ? "proof that " + node + " is off, for which its fence device is asked"
@@ -411,8 +471,7 @@ public final class Why {
                 + " is off: 'ha-manager remove "
                 + sid
                 + "', move its configuration file to another node, add it again");
-    because.add(
-        node + " was lost while HA was disarmed: it may run on there, and nobody resets it");
+    because.add(node + " " + why + ": it may run on there, and nobody resets it");
   }
 
   private void queued(ServiceRecord record) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.StartPlaces;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.SchedulerSettings;
@@ -69,7 +70,8 @@ public final class PlacementFiles {
         versions,
         replicas,
         sites(),
-        new StorageFiles(files).read(resources, away));
+        new StorageFiles(files).read(resources, away),
+        StartPlaces.NONE);
   }
 
   /** Where the nodes stand. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.forecast.Promise;
 import org.quorate.ha.order.OrderFile;
+import org.quorate.ha.placement.StartPlaces;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.NodeLoad;
@@ -25,6 +26,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.status.StartReport;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -45,6 +47,18 @@ public final class SituationFiles {
     /** The storages that the node said to be away; empty when it said nothing. */
     default Optional<StorageAbsences> absences(NodeName node) {
       return Optional.empty();
+    }
+
+    /** What the node reported about guests that it cannot start. */
+    default Optional<StartReport> starts(NodeName node) {
+      return Optional.empty();
+    }
+
+    /**
+     * Whether the quorum device, if there is one, gives its votes now; yes when that is unknown.
+     */
+    default boolean witnessVotes() {
+      return true;
     }
 
     /** Whether the guest runs; empty = as the HA manager and its configuration let expect. */
@@ -101,11 +115,12 @@ public final class SituationFiles {
     SortedMap<ServiceId, Situation.Guest> guests = guests(status, services, live);
     return new Situation(
         members,
-        votes.rules(),
+        votes.rules().withDeviceVoting(live.witnessVotes()),
         status,
         lrms(members),
         services,
-        placement(loads(members, guests, services, live), absences(members.keySet(), live)),
+        placement(loads(members, guests, services, live), absences(members.keySet(), live))
+            .with(starts(services, members.keySet(), live)),
         guests,
         StorageText.parse(files.tree().read("storage.cfg").orElse("")),
         OrderFile.parse(files.tree().read(OrderFile.PATH).orElse("")).rules(),
@@ -137,7 +152,9 @@ public final class SituationFiles {
                     count,
                     live.online(node).orElseGet(() -> seemsOnline(node, status)),
                     fence.canFence(node),
-                    live.load(node).map(NodeLoad::maxMemoryBytes).orElse(null))));
+                    live.load(node).map(NodeLoad::maxMemoryBytes).orElse(null),
+                    fence.delayMs(node),
+                    fence.warnings(node))));
     return members;
   }
 
@@ -213,6 +230,13 @@ public final class SituationFiles {
     Map<NodeName, StorageAbsences> all = new TreeMap<>();
     nodes.forEach(node -> live.absences(node).ifPresent(away -> all.put(node, away)));
     return all;
+  }
+
+  private StartPlaces starts(Map<ServiceId, ServiceConfig> services, Set<NodeName> nodes, Live live)
+      throws IOException {
+    Map<NodeName, StartReport> reports = new TreeMap<>();
+    nodes.forEach(node -> live.starts(node).ifPresent(report -> reports.put(node, report)));
+    return new StartPlaces(new TieFiles(files).read(services, home -> true), reports);
   }
 
   private PlacementReading placement(

@@ -1,9 +1,12 @@
 package org.quorate.ha.forecast;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.quorate.ha.Answers;
+import org.quorate.ha.Attendance;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Question;
 import org.quorate.ha.Step;
@@ -135,7 +138,8 @@ final class Daemons {
             false,
             world.provenOff,
             world.placement,
-            false);
+            false,
+            new Attendance(Map.of(), world.situation.status().unresponsive()));
     var done = Step.untilDone(answers -> Crm.step(crm, reading, answers), this::answer);
     crm = done.memory();
     done.commands().forEach(this::carryOut);
@@ -161,12 +165,19 @@ final class Daemons {
             null,
             world.pace.everyNodeProven() ? UNLIMITED : world.situation.maxWorkers(),
             before == null || before.rechecks(),
-            order.waiting(),
+            waiting(),
             false);
     finished.clear();
     var done = Step.untilDone(answers -> Lrm.step(lrm, reading, answers), this::answer);
     lrm = done.memory();
     done.commands().forEach(this::carryOut);
+  }
+
+  /** By the start order, or for an obstacle that the node reports. */
+  private Set<ServiceId> waiting() {
+    Set<ServiceId> waiting = new HashSet<>(order.waiting());
+    waiting.addAll(world.placement.starts().report(node).obstacles().keySet());
+    return waiting;
   }
 
   private Answers answer(Answers answers, Question question) {

@@ -21,6 +21,8 @@ import org.quorate.model.ServiceId;
  * @param stranded guests that ran on the lost nodes and do not run again, and others that stop
  * @param moves guests of other nodes that move as a consequence
  * @param endsMs from the loss until the last guest runs again
+ * @param witnessAway the cluster has a quorum device, which gives no votes now
+ * @param warnings about the fence devices of the lost nodes
  */
 public record Forecast(
     SortedSet<NodeName> lost,
@@ -30,7 +32,9 @@ public record Forecast(
     List<Restart> restarts,
     List<Stranded> stranded,
     List<Move> moves,
-    long endsMs) {
+    long endsMs,
+    boolean witnessAway,
+    List<String> warnings) {
 
   /**
    * A guest that runs again.
@@ -97,6 +101,7 @@ public record Forecast(
     restarts = List.copyOf(restarts);
     stranded = List.copyOf(stranded);
     moves = List.copyOf(moves);
+    warnings = List.copyOf(warnings);
   }
 
   /** Whether those left may go on at all. */

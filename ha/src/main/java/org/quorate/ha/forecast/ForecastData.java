@@ -18,6 +18,12 @@ public final class ForecastData {
     data.put("votes", forecast.votes());
     data.put("quorum", forecast.quorum());
     data.put("quorate", forecast.quorate() ? 1 : 0);
+    if (forecast.witnessAway()) {
+      data.put("witness-away", 1);
+    }
+    if (!forecast.warnings().isEmpty()) {
+      data.put("warnings", forecast.warnings());
+    }
     data.put("settled", forecast.settled() ? 1 : 0);
     data.put("all-ha-guests-run", forecast.everyHaGuestRuns() ? 1 : 0);
     data.put("seconds", seconds(forecast.endsMs()));

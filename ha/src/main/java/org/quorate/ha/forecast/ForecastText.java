@@ -53,6 +53,7 @@ public final class ForecastText {
         lines.add("    " + guest(guest) + " of " + guest.get("from") + ": " + guest.get("why"));
       }
     }
+    rows(forecast, "warnings").forEach(warning -> lines.add("  warning: " + warning));
     return lines;
   }
 
@@ -60,9 +61,10 @@ public final class ForecastText {
     if (!isSet(forecast, "quorate")) {
       return String.format(
           Locale.ROOT,
-          "%s of %s votes are left, so there is no quorum and nothing is started.",
+          "%s of %s votes are left%s, so there is no quorum and nothing is started.",
           forecast.get("votes"),
-          forecast.get("quorum"));
+          forecast.get("quorum"),
+          isSet(forecast, "witness-away") ? " (the witness does not vote)" : "");
     }
     int restarts = rows(forecast, "restarts").size();
     long down =

@@ -83,13 +83,33 @@ public final class Forecasts {
                         guest.name(),
                         node,
                         managed,
-                        lost.contains(node)
-                            ? "no quorum is left: nothing is started"
-                            : "its node loses quorum and stops it"));
+                        lost.contains(node) ? noQuorum() : "its node loses quorum and stops it"));
               }
             });
     return new Forecast(
-        lost, count.votes(), count.quorum(), true, List.of(), stranded, List.of(), 0);
+        lost,
+        count.votes(),
+        count.quorum(),
+        true,
+        List.of(),
+        stranded,
+        List.of(),
+        0,
+        situation.quorum().deviceIsAway(),
+        List.of());
+  }
+
+  private List<String> fenceWarnings(Set<NodeName> lost) {
+    return lost.stream()
+        .flatMap(node -> Optional.ofNullable(situation.members().get(node)).stream())
+        .flatMap(member -> member.fenceWarnings().stream())
+        .toList();
+  }
+
+  private String noQuorum() {
+    return situation.quorum().deviceIsAway()
+        ? "no quorum is left, because the witness does not vote: see 'pvecm qdevice status'"
+        : "no quorum is left: nothing is started";
   }
 
   /** The cluster as it comes to rest without a loss: what moves there moves anyway. */
@@ -139,7 +159,16 @@ public final class Forecasts {
               .thenComparing(Forecast.Restart::sid));
       long ends = restarts.stream().mapToLong(Forecast.Restart::runsMs).max().orElse(0);
       return new Forecast(
-          lost, count.votes(), count.quorum(), settled, restarts, stranded, moves, ends);
+          lost,
+          count.votes(),
+          count.quorum(),
+          settled,
+          restarts,
+          stranded,
+          moves,
+          ends,
+          situation.quorum().deviceIsAway(),
+          fenceWarnings(lost));
     }
 
     private void guest(ServiceId sid, Situation.Guest guest) {
@@ -231,6 +260,10 @@ public final class Forecasts {
       }
       if (record == null) {
         return "the HA manager has not taken it up";
+      }
+      Optional<String> pin = after.placement.starts().pin(sid);
+      if (record.state() == ServiceState.RECOVERY && pin.isPresent()) {
+        return pin.get() + ": it waits for " + record.node();
       }
       if (record.state() == ServiceState.RECOVERY) {
         return "no node may take it: "

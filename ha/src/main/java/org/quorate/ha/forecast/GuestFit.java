@@ -28,38 +28,12 @@ final class GuestFit {
     }
     for (Situation.Disk disk : guest.disks()) {
       Situation.Storage storage = situation.storages().get(disk.storage());
-      if (storage == null && disk.everywhere()) {
-        continue;
-      }
-      if (storage != null && isReplicated(sid, disk)) {
-        if (!storage.disabled() && storage.isOn(node)) {
-          continue; // the manager sends it only to a replica that provides the disk
-        }
-        return Optional.of(lacksStorage(disk, node));
-      }
-      if (storage == null || !storage.shared() && !disk.everywhere()) {
+      if (storage != null && storage.disabled()) {
         return Optional.of(
-            "its disk %s is on '%s', which only %s has"
-                .formatted(disk.key(), disk.storage(), guest.home()));
-      }
-      if (storage.disabled() || !storage.isOn(node)) {
-        return Optional.of(lacksStorage(disk, node));
+            "its disk %s is on '%s', which is disabled".formatted(disk.key(), disk.storage()));
       }
     }
-    return guest.devices().isEmpty()
-        ? Optional.empty()
-        : Optional.of("its device %s is in %s".formatted(guest.devices().getFirst(), guest.home()));
-  }
-
-  private boolean isReplicated(ServiceId sid, Situation.Disk disk) {
-    return situation.placement().replicas().guest(sid).stream()
-        .flatMap(guest -> guest.replicas().disks().required().stream())
-        .anyMatch(local -> local.key().equals(disk.key()));
-  }
-
-  private static String lacksStorage(Situation.Disk disk, NodeName node) {
-    return "its disk %s is on '%s', which %s does not have"
-        .formatted(disk.key(), disk.storage(), node);
+    return situation.placement().starts().refusal(sid, node);
   }
 
   /**

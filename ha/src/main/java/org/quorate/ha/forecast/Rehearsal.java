@@ -162,10 +162,10 @@ final class Rehearsal {
         .forEach(
             (node, member) -> {
               running.putIfAbsent(node, new TreeSet<>());
-              if (member.online()) {
-                daemons.put(node, new Daemons(this, node, node.equals(master) ? 0 : 1));
-              } else {
+              if (!member.online()) {
                 lost.add(node);
+              } else if (!status.unresponsive().contains(node)) {
+                daemons.put(node, new Daemons(this, node, node.equals(master) ? 0 : 1));
               }
             });
   }
@@ -206,8 +206,11 @@ final class Rehearsal {
   /** After what time the node is proven off; empty = never, so that its lock has to run out. */
   private OptionalLong proofMs(NodeName node) {
     Situation.Member member = situation.members().get(node);
-    if (pace.everyNodeProven() || member != null && member.fenceable()) {
+    if (pace.everyNodeProven()) {
       return OptionalLong.of(pace.proofMs());
+    }
+    if (member != null && member.fenceable()) {
+      return OptionalLong.of(pace.proofMs() + member.fenceDelayMs());
     }
     LrmStatus lrm = situation.lrms().get(node);
     OptionalLong promise = lrm == null ? OptionalLong.empty() : lrm.promise();
@@ -359,8 +362,11 @@ final class Rehearsal {
         .merge(wait.rule(), wait, (old, now) -> old.sinceMs() == now.sinceMs() ? old : now);
   }
 
-  /** A start on the node that waits for what does not run, and for ever. */
+  /** A start on the node that waits for an obstacle, or for ever for what does not run. */
   boolean waitsInVain(ServiceId sid, NodeName node) {
+    if (placement.starts().obstacle(sid, node).isPresent() && !runs(sid)) {
+      return true;
+    }
     Daemons there = daemons.get(node);
     Set<ServiceId> after = there == null ? Set.of() : there.waitsForEver(sid);
     return !after.isEmpty() && after.stream().noneMatch(this::runs);
@@ -501,7 +507,8 @@ final class Rehearsal {
             placement.versions(),
             placement.replicas(),
             placement.sites(),
-            placement.storages());
+            placement.storages(),
+            placement.starts());
     services.replaceAll(
         (sid, config) -> {
           String group = config.group();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +38,9 @@ public final class ApiGuests implements Guests {
   /** A daemon that takes over a migration brings it to an end within this. */
   private static final Duration SETTLING_MAX = Duration.ofSeconds(120);
 
+  /** QEMU's states from which a guest goes on. */
+  private static final Set<String> PAUSED = Set.of("paused", "io-error");
+
   private static final String START = "/status/start";
   private static final String STOP = "/status/stop";
   private static final String SHUTDOWN = "/status/shutdown";
@@ -50,6 +54,9 @@ public final class ApiGuests implements Guests {
   private final Path configs;
   private final Failures failures;
   private final Set<String> cancelled = ConcurrentHashMap.newKeySet();
+
+  /** How long quorate-api gives each guest's start, as of its last check: large ones take long. */
+  private final Map<ServiceId, Duration> startLimits = new ConcurrentHashMap<>();
 
   /** Hears why work on a guest failed. */
   @FunctionalInterface
@@ -93,15 +100,44 @@ public final class ApiGuests implements Guests {
   }
 
   @Override
+  public Optional<String> obstacle(ServiceId sid) throws IOException {
+    if (!sid.type().equals("vm")) {
+      return Optional.empty();
+    }
+    JsonNode check;
+    try {
+      check = api.call("GET", node + "/qemu/" + sid.name() + "/start-check", Map.of());
+    } catch (LocalApi.Absent absent) {
+      return Optional.of("quorate-api is not running: see 'systemctl status quorate-api'");
+    }
+    startLimits.put(sid, Duration.ofSeconds(check.path("timeout").asLong(0)));
+    List<String> texts = new ArrayList<>();
+    check.path("obstacles").forEach(obstacle -> texts.add(obstacle.path("text").asString("")));
+    return texts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", texts));
+  }
+
+  @Override
+  public boolean isPaused(ServiceId sid) {
+    try {
+      JsonNode status = api.call("GET", node + "/qemu/" + sid.name() + "/status/current", Map.of());
+      return PAUSED.contains(status.path("qmpstatus").asString(""));
+    } catch (IOException unknown) {
+      LOG.debug("{}: not known whether it is paused: {}", sid, unknown.getMessage());
+      return false;
+    }
+  }
+
+  @Override
   public boolean start(ServiceId sid) {
     return start(sid, false);
   }
 
   @Override
   public boolean start(ServiceId sid, boolean proven) {
-    var earlier = awaitEarlier(sid, START, TASK_MARGIN);
+    Duration limit = TASK_MARGIN.plus(startLimits.getOrDefault(sid, Duration.ZERO));
+    var earlier = awaitEarlier(sid, START, limit);
     if (earlier.isEmpty() || !processes.runs(sid)) {
-      var unused = task(sid, START, proven ? Map.of("recovered", "1") : Map.of(), TASK_MARGIN);
+      var unused = task(sid, START, proven ? Map.of("recovered", "1") : Map.of(), limit);
     }
     return processes.runs(sid);
   }

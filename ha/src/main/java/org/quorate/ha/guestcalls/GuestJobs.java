@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.quorate.ha.lrm.FinishedJob;
 import org.quorate.ha.lrm.Job;
 import org.quorate.ha.status.ServiceState;
@@ -57,12 +59,23 @@ public final class GuestJobs {
   }
 
   /**
-   * Starts the job's guest.
+   * Starts the job's guest, unless that can only fail. An obstacle that shows up during the start
+   * makes its failure not count either.
    *
    * @param proven see {@link Guests#start(ServiceId, boolean)}
+   * @param blocked checks now whether something keeps a guest from starting here
    */
-  public void start(Job job, boolean proven) {
-    begin(job, () -> mayStart.getAsBoolean() && guests.start(job.service(), proven));
+  public void start(Job job, boolean proven, Predicate<ServiceId> blocked) {
+    ServiceId sid = job.service();
+    launch(
+        job,
+        () -> {
+          if (blocked.test(sid) || !mayStart.getAsBoolean()) {
+            return FinishedJob.deferred(job);
+          }
+          boolean ok = guests.start(sid, proven);
+          return !ok && blocked.test(sid) ? FinishedJob.deferred(job) : new FinishedJob(job, ok);
+        });
   }
 
   public void stop(Job job) {
@@ -164,8 +177,12 @@ public final class GuestJobs {
     };
   }
 
+  private void begin(Job job, BooleanSupplier work) {
+    launch(job, () -> new FinishedJob(job, work.getAsBoolean()));
+  }
+
   /** A job that goes on already (its round was repeated) is not begun twice. */
-  private synchronized void begin(Job job, BooleanSupplier work) {
+  private synchronized void launch(Job job, Supplier<FinishedJob> work) {
     if (running.add(job)) {
       open.put(job, Optional.empty());
       record.write(open);
@@ -173,15 +190,15 @@ public final class GuestJobs {
     }
   }
 
-  private void run(Job job, BooleanSupplier work) {
+  private void run(Job job, Supplier<FinishedJob> work) {
     long began = System.nanoTime();
-    boolean ok = false;
+    FinishedJob end = new FinishedJob(job, false);
     try {
-      ok = work.getAsBoolean();
+      end = work.get();
     } catch (RuntimeException bug) {
       LOG.error("{} of {} failed", job.command().text(), job.service(), bug);
     } finally {
-      end(new FinishedJob(job, ok), Duration.ofNanos(System.nanoTime() - began));
+      end(end, Duration.ofNanos(System.nanoTime() - began));
     }
   }
 
@@ -190,12 +207,16 @@ public final class GuestJobs {
         "{} of {}: {} after {} ms",
         end.job().command().text(),
         end.job().service(),
-        end.ok() ? "done" : "not done",
+        end.ok() ? "done" : end.deferred() ? "deferred" : "not done",
         took.toMillis());
     synchronized (this) {
       running.remove(end.job());
       finished.add(end);
-      open.put(end.job(), Optional.of(end.ok()));
+      if (end.deferred()) {
+        open.remove(end.job());
+      } else {
+        open.put(end.job(), Optional.of(end.ok()));
+      }
       record.write(open);
     }
     wake.run();

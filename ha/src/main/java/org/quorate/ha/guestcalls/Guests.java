@@ -1,6 +1,7 @@
 package org.quorate.ha.guestcalls;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
@@ -17,6 +18,22 @@ public interface Guests {
   /** Those among these that are on their way to this node: they do not run yet. */
   default Set<ServiceId> arriving(Set<ServiceId> services) {
     return Set.of();
+  }
+
+  /**
+   * What would make a start on this node fail now, wherever the guest is; empty = nothing known.
+   *
+   * @throws IOException when that could not be found out
+   */
+  default Optional<String> obstacle(ServiceId sid) throws IOException {
+    return Optional.empty();
+  }
+
+  /**
+   * Whether a person or an I/O error has paused the guest: it will go on, and must not be reset.
+   */
+  default boolean isPaused(ServiceId sid) {
+    return false;
   }
 
   /** Starts the guest; true = it runs. */

@@ -147,6 +147,21 @@ public final class ClusterLocks {
     }
   }
 
+  /**
+   * Takes another node's lock away on all nodes, unless it was refreshed since it had the digest.
+   */
+  public boolean breakUnchanged(LockName lock, String digest) throws IOException {
+    return store.breakLock(path(lock), digest);
+  }
+
+  /**
+   * Returns when this node has applied every change that was ordered before the call. It asks to
+   * break the lock in a state that it never had, which every node refuses in its turn.
+   */
+  public void catchUp(LockName lock, String digest) throws IOException {
+    var unused = store.breakLock(path(lock), "0".repeat(digest.length()));
+  }
+
   public Optional<LockStore.Owner> owner(LockName lock) throws IOException {
     return store.owner(path(lock));
   }

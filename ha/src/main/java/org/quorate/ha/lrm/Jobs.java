@@ -80,7 +80,12 @@ final class Jobs {
   void takeFinished(ManagerStatus seen) {
     for (FinishedJob finished : reading.finished()) {
       Job job = finished.job();
-      if (running.remove(job.service(), job)) {
+      if (!running.remove(job.service(), job)) {
+        continue;
+      }
+      if (finished.deferred()) {
+        report(HaEvent.of("start_deferred", "service", job.service()));
+      } else {
         report(end(job, finished.ok()));
         ended(job, finished.ok() ? ExitCode.SUCCESS : ExitCode.ERROR, seen);
       }

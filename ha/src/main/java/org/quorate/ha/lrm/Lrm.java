@@ -26,7 +26,8 @@ import org.quorate.ha.status.ServiceState;
  *
  * <p>States and every legal change between them ({@code TransitionsTest} reads this table).
  * <em>Fence request</em>: the master fences this node. <em>Work</em>: services that are active or
- * frozen here; it is expected when a lost node has some.
+ * frozen here; it is expected when a lost node has some, or the master lists this node as
+ * unresponsive.
  *
  * <pre>
  * | from                | to                  | trigger                                              |
@@ -216,7 +217,11 @@ public final class Lrm {
     switch (state) {
       case WAIT_FOR_AGENT_LOCK -> {
         boolean needed =
-            active() > 0 || mustArmFirst(seen) || runsUnasked(seen) || mayRecoverSoon();
+            active() > 0
+                || mustArmFirst(seen)
+                || runsUnasked(seen)
+                || mayRecoverSoon()
+                || mustReportBack();
         boolean disarmed = mode == LrmMode.DISARM || hasNoTakeover() && seen.disarm() != null;
         boolean wanted = !disarmed && !fenceRequested() && needed;
         if (wanted && reading.quorate() && takeLock()) {
@@ -261,7 +266,7 @@ public final class Lrm {
       become(LrmState.LOST_AGENT_LOCK);
     } else if (mode == LrmMode.DISARM && active() == 0 && noWorkLeft()) {
       letGo(true);
-    } else if (active() > 0 || !noWorkLeft()) {
+    } else if (active() > 0 || !noWorkLeft() || mustReportBack()) {
       if (!takeLock()) {
         become(LrmState.LOST_AGENT_LOCK);
       }
@@ -325,6 +330,11 @@ public final class Lrm {
     return reading.armsFirst()
         && seen.nodes().entrySet().stream()
             .anyMatch(node -> !node.getValue().isOperational() && seen.active(node.getKey()) > 0);
+  }
+
+  /** The master gives this node no guests until it sees the lock refreshed. */
+  private boolean mustReportBack() {
+    return seen.unresponsive().contains(reading.self());
   }
 
   private boolean hasServices() {
@@ -440,7 +450,7 @@ public final class Lrm {
   private void workInMaintenance() {
     boolean leave = false;
     if (refresh()) {
-      if (active() == 0 && noWorkLeft()) {
+      if (active() == 0 && noWorkLeft() && (shutdown != null || !mustReportBack())) {
         leave = shutdown != null;
         releaseLock();
       }

@@ -27,7 +27,7 @@ import org.quorate.model.ServiceId;
  * @param rechecks all managers are Quorate's: a started service is looked after in every round,
  *     without the master having to ask anew by a new uid, which would be a change of {@code
  *     manager_status} and of {@code lrm_status} in every round
- * @param waiting services whose start must wait, by the start order
+ * @param waiting services whose start must wait, by the start order or for an obstacle on this node
  * @param armsFirst services that froze while the daemon was restarted are let go on only when lock
  *     and watchdog are there again; without it (a scenario of the original) the master is told at
  *     once, and a node lost in that moment runs guests that nobody resets

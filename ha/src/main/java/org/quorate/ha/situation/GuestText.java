@@ -21,7 +21,7 @@ public final class GuestText {
   private static final Pattern VM_DISK =
       Pattern.compile("(ide|sata|scsi|virtio)[0-9]{1,2}|efidisk0|tpmstate0");
   private static final Pattern CONTAINER_DISK = Pattern.compile("rootfs|mp[0-9]{1,3}");
-  private static final Pattern DEVICE = Pattern.compile("(hostpci|usb)[0-9]{1,2}");
+  private static final Pattern DEVICE = Pattern.compile("hostpci[0-9]{1,2}");
 
   /** The node that starts the guest writes this drive, so it needs only the storage. */
   private static final Pattern CLOUD_INIT =
@@ -75,7 +75,7 @@ public final class GuestText {
     return GuestConfig.parse(text).flag("onboot");
   }
 
-  /** The disks of a VM, its CDs included. */
+  /** The disks of a VM; without its CDs, for it starts and goes on without them. */
   public static List<Situation.Disk> disks(GuestConfig vm) {
     return disks(vm.settings(), VM_DISK);
   }
@@ -99,7 +99,10 @@ public final class GuestText {
       boolean shared =
           drive.get("shared").flatMap(Flag::parse).orElse(false)
               || CLOUD_INIT.matcher(volume).matches();
-      return volume.isEmpty() || NO_VOLUME.contains(volume)
+      boolean cd =
+          drive.get("media").filter("cdrom"::equals).isPresent()
+              && !CLOUD_INIT.matcher(volume).matches();
+      return volume.isEmpty() || NO_VOLUME.contains(volume) || cd
           ? Optional.empty()
           : Optional.of(
               new Situation.Disk(key, colon > 0 ? volume.substring(0, colon) : volume, shared));
@@ -108,12 +111,13 @@ public final class GuestText {
     }
   }
 
-  /** Devices of one host; those mapped for the whole cluster are everywhere. */
+  /**
+   * PCI devices of one host. Mapped ones may be anywhere, and a guest starts without a USB device.
+   */
   private static List<String> devices(Map<String, String> settings) {
     return settings.entrySet().stream()
         .filter(entry -> DEVICE.matcher(entry.getKey()).matches())
         .filter(entry -> !entry.getValue().contains("mapping="))
-        .filter(entry -> !entry.getValue().contains("spice"))
         .map(Map.Entry::getKey)
         .toList();
   }

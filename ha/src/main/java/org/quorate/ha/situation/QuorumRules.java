@@ -52,8 +52,29 @@ public record QuorumRules(
    * A quorum device, which sides with those that are left.
    *
    * @param fromHalf it does so only with half of the nodes or more (algorithm ffsplit)
+   * @param voting false while it is offline or unreachable: its votes are expected and missing
    */
-  public record Device(int votes, boolean fromHalf) {}
+  public record Device(int votes, boolean fromHalf, boolean voting) {
+    /** One that works. */
+    public Device(int votes, boolean fromHalf) {
+      this(votes, fromHalf, true);
+    }
+  }
+
+  /** The same, where the device gives its votes or does not. */
+  public QuorumRules withDeviceVoting(boolean voting) {
+    return new QuorumRules(
+        expectedVotes,
+        twoNode,
+        lastManStanding,
+        tieBreaker,
+        device.map(one -> new Device(one.votes(), one.fromHalf(), voting)));
+  }
+
+  /** Whether there is a device, and its votes are missing. */
+  public boolean deviceIsAway() {
+    return device.filter(one -> !one.voting()).isPresent();
+  }
 
   /**
    * A count.
@@ -134,6 +155,7 @@ public record QuorumRules(
         lastManStanding ? there : Math.max(expectedVotes == 0 ? all : expectedVotes, there);
     boolean sides =
         !left.isEmpty()
+            && !deviceIsAway()
             && device.filter(one -> !one.fromHalf() || 2 * left.size() >= votes.size()).isPresent();
     int counted = sum(votes, left) + (sides ? ofDevice : 0);
     boolean half =

@@ -56,8 +56,25 @@ public record Situation(
    * @param online it is there now
    * @param fenceable its power can be cut, which proves it off within seconds
    * @param memoryBytes it has; null = not known
+   * @param fenceDelayMs from its loss until its power is cut
+   * @param fenceWarnings what is wrong with its fence devices
    */
-  public record Member(int votes, boolean online, boolean fenceable, @Nullable Long memoryBytes) {}
+  public record Member(
+      int votes,
+      boolean online,
+      boolean fenceable,
+      @Nullable Long memoryBytes,
+      long fenceDelayMs,
+      List<String> fenceWarnings) {
+    public Member {
+      fenceWarnings = List.copyOf(fenceWarnings);
+    }
+
+    /** Fenced at once, if at all. */
+    public Member(int votes, boolean online, boolean fenceable, @Nullable Long memoryBytes) {
+      this(votes, online, fenceable, memoryBytes, 0, List.of());
+    }
+  }
 
   /**
    * A guest.

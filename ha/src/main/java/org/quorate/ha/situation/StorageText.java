@@ -10,10 +10,15 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
-import org.quorate.model.config.SharedStorage;
 
 /** {@code storage.cfg}, read for what decides where guests can run. */
 public final class StorageText {
+  /**
+   * By pvesm(1). Other types are on the network, or belong to plugins whose storages mostly are.
+   */
+  private static final Set<String> LOCAL_TYPES =
+      Set.of("dir", "btrfs", "lvm", "lvmthin", "zfspool");
+
   private StorageText() {}
 
   /** Storages by name; {@code local} is there when the text does not define it. */
@@ -45,7 +50,7 @@ public final class StorageText {
         .filter(name -> !name.isEmpty())
         .forEach(name -> nodes.add(new NodeName(name)));
     return new Situation.Storage(
-        section.flag("shared", SharedStorage.isType(section.type())),
+        section.flag("shared", !LOCAL_TYPES.contains(section.type())),
         section.flag("disable", false),
         nodes);
   }

@@ -29,6 +29,10 @@ public record LrmStatus(
   private static final String READY = "ready";
   private static final String UNGUARDED = "unguarded";
   private static final String SWITCHED_OFF = "switched_off";
+  private static final String NO_WATCHDOG = "no_watchdog";
+
+  /** The value of {@link #QUORATE} from which on an LRM {@link #reportsBack}. */
+  private static final int REPORTS_BACK = 2;
 
   /** A promise beyond is none: the lock of 120 s says as much. */
   private static final long LEASE_MAX_MS = 120_000;
@@ -130,11 +134,31 @@ public record LrmStatus(
 
   /** The same, saying that it is written by Quorate's LRM, whatever the others are. */
   public LrmStatus byQuorate() {
-    return with(QUORATE, 1);
+    return with(QUORATE, REPORTS_BACK);
   }
 
   /** Whether Quorate's LRM wrote it. */
   public boolean isByQuorate() {
     return extra.containsKey(QUORATE) || rechecks();
+  }
+
+  /**
+   * Whether the LRM takes its lock when the master lists it as {@link ManagerStatus#unresponsive},
+   * and all managers are Quorate's.
+   */
+  public boolean reportsBack() {
+    return rechecks()
+        && extra.get(QUORATE) instanceof Number level
+        && level.intValue() >= REPORTS_BACK;
+  }
+
+  /** The same, saying that the node is configured to run without a watchdog. */
+  public LrmStatus withoutWatchdogIf(boolean without) {
+    return with(NO_WATCHDOG, without ? 1 : null);
+  }
+
+  /** Whether the node's guests end when it cannot refresh its lock; if not, time proves nothing. */
+  public boolean stopsByItself() {
+    return !unguarded() && !extra.containsKey(NO_WATCHDOG);
   }
 }

@@ -1,5 +1,6 @@
 package org.quorate.ha.status;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -28,6 +29,9 @@ public record ManagerStatus(
     @Nullable Disarm disarm,
     Map<String, Object> extra) {
 
+  /** The field that lists the {@link #unresponsive} nodes. */
+  public static final String UNRESPONSIVE = "quorate_unresponsive";
+
   public ManagerStatus {
     nodes = Values.sorted(nodes);
     services = Values.sorted(services);
@@ -55,6 +59,16 @@ public record ManagerStatus(
     return disarm != null && disarm.mode() == Disarm.Mode.IGNORE;
   }
 
+  /** Nodes that get no guests until their LRM is seen to keep its lock again. */
+  public Set<NodeName> unresponsive() {
+    if (!(extra.get(UNRESPONSIVE) instanceof List<?> names)) {
+      return Set.of();
+    }
+    Set<NodeName> listed = new TreeSet<>();
+    names.forEach(name -> NodeName.of(String.valueOf(name)).ifPresent(listed::add));
+    return listed;
+  }
+
   public NodeState node(NodeName node) {
     return nodes.getOrDefault(node, NodeState.UNKNOWN);
   }
@@ -68,6 +82,7 @@ public record ManagerStatus(
     if (!nodes.equals(other.nodes)
         || !maintenanceRequests.equals(other.maintenanceRequests)
         || !Objects.equals(disarm, other.disarm)
+        || !unresponsive().equals(other.unresponsive())
         || !services.keySet().equals(other.services.keySet())) {
       return false;
     }

@@ -38,6 +38,12 @@ public record ServiceRecord(
    */
   public static final String RECOVERED = "quorate_recovered";
 
+  /**
+   * Field of a service that is not confirmed as running and whose guest can only be running under
+   * the lock of its node's LRM. A guest that was put under HA while that LRM did not work lacks it.
+   */
+  public static final String GUARDED = "quorate_guarded";
+
   public ServiceRecord {
     command = List.copyOf(command);
     failedNodes = List.copyOf(failedNodes);

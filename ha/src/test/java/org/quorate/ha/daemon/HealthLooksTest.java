@@ -21,11 +21,16 @@ class HealthLooksTest {
       new HealthCheck(GUEST, new Probe.Agent(), 10, 3, 3, 120, OptionalInt.empty(), true, null);
 
   private static Answer answer(IOException thrown) {
+    return answer(thrown, false);
+  }
+
+  private static Answer answer(IOException thrown, boolean paused) {
     HealthLooks looks =
         new HealthLooks(
             (guest, probe, limit) -> {
               throw thrown;
             },
+            guest -> paused,
             () -> {});
     looks.begin(CHECK);
     Map<ServiceId, Answer> answers = new HashMap<>();
@@ -43,6 +48,12 @@ class HealthLooksTest {
   void anAgentThatDoesNotAnswerIsSilent() {
     assertThat(answer(new LocalApi.Refused(500, "QEMU guest agent is not running")))
         .isEqualTo(Answer.SILENT);
+  }
+
+  @Test
+  void aPausedGuestGetsNoStrike() {
+    assertThat(answer(new LocalApi.Refused(500, "QEMU guest agent is not running"), true))
+        .isEqualTo(Answer.UNKNOWN);
   }
 
   @Test

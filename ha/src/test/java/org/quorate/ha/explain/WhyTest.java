@@ -78,9 +78,9 @@ class WhyTest {
             .state(2, NodeState.FENCE);
     Explanation why = why(cluster, Map.of(node(2), 30L));
     assertThat(why.waitsFor()).singleElement().asString().contains("proof that node2 is off");
-    assertThat(why.next()).singleElement().asString().contains("at the latest in about 100 s");
+    assertThat(why.next()).singleElement().asString().contains("at the latest in about 110 s");
     Explanation bare = why(cluster.withoutFenceDevices(), Map.of(node(2), 500L));
-    assertThat(bare.waitsFor()).singleElement().asString().contains("has no fence device");
+    assertThat(bare.waitsFor()).singleElement().asString().contains("has no verified fence device");
     assertThat(bare.next()).singleElement().asString().contains("which is due now");
   }
 
@@ -268,7 +268,15 @@ class WhyTest {
   private static Explanation locked(Cluster cluster, String lock) {
     Why.Facts facts =
         new Why.Facts(
-            true, true, Map.of(), List.of(), List.of(), Optional.empty(), lock, NOW_SECONDS);
+            true,
+            true,
+            Map.of(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            lock,
+            NOW_SECONDS,
+            Optional.empty());
     return Why.of(cluster.now(), vm(100), facts);
   }
 
@@ -293,6 +301,7 @@ class WhyTest {
       Map<NodeName, Long> lost,
       List<StartWait> waits,
       Optional<ProbeSentences.Facts> probe) {
-    return new Why.Facts(well, well, lost, List.of(), waits, probe, "", NOW_SECONDS);
+    return new Why.Facts(
+        well, well, lost, List.of(), waits, probe, "", NOW_SECONDS, Optional.empty());
   }
 }

@@ -108,16 +108,25 @@ class GuestJobsTest {
   void aStartIsBegunOnlyWithAYoungLease() {
     mayStart.set(false);
     GuestJobs jobs = jobs();
-    jobs.start(START, false);
-    await().until(() -> jobs.takeFinished().equals(List.of(new FinishedJob(START, false))));
+    jobs.start(START, false, sid -> false);
+    await().until(() -> jobs.takeFinished().equals(List.of(FinishedJob.deferred(START))));
     assertThat(did).isEmpty();
+  }
+
+  @Test
+  void aStartThatCanOnlyFailIsNotAttemptedAndNotTakenOver() {
+    GuestJobs jobs = jobs();
+    jobs.start(START, false, sid -> true);
+    await().until(() -> jobs.takeFinished().equals(List.of(FinishedJob.deferred(START))));
+    assertThat(did).isEmpty();
+    assertThat(jobs().takeOver()).isEmpty();
   }
 
   @Test
   void whatMayBringUpAGuestIsAskedToEndAndCountsUntilItDid() {
     GuestJobs jobs = jobs();
     assertThat(jobs.cancelStarts()).isFalse();
-    jobs.start(START, false);
+    jobs.start(START, false, sid -> false);
     await().until(() -> did.contains("start vm:100"));
     assertThat(jobs.cancelStarts()).isTrue();
     assertThat(did).contains("cancel vm:100");

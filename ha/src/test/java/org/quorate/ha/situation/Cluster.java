@@ -11,6 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.order.OrderFile;
+import org.quorate.ha.placement.HostTies;
+import org.quorate.ha.placement.StartPlaces;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
@@ -26,6 +28,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.status.StartReport;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -39,6 +42,7 @@ public final class Cluster {
   private final Map<NodeName, NodeState> states = new TreeMap<>();
   private final Map<ServiceId, ServiceRecord> records = new TreeMap<>();
   private final Map<String, Situation.Storage> storages = new HashMap<>();
+  private final Map<NodeName, StartReport> reports = new HashMap<>();
   private String rules = "";
   private String order = "";
   private String probes = "";
@@ -158,6 +162,17 @@ public final class Cluster {
     return this;
   }
 
+  public Cluster reports(int node, StartReport report) {
+    reports.put(node(node), report);
+    return this;
+  }
+
+  private Map<ServiceId, HostTies> ties() {
+    Map<ServiceId, HostTies> ties = new HashMap<>();
+    guests.forEach((sid, guest) -> ties.put(sid, GuestTies.of(guest, storages, false)));
+    return ties;
+  }
+
   public Situation now() {
     return new Situation(
         members,
@@ -167,12 +182,13 @@ public final class Cluster {
         lrms,
         services,
         new PlacementReading(
-            RulesFile.parse(rules),
-            GroupsFile.empty(),
-            rules,
-            SchedulerSettings.DEFAULTS,
-            PlacementReading.Loads.none(),
-            Map.of()),
+                RulesFile.parse(rules),
+                GroupsFile.empty(),
+                rules,
+                SchedulerSettings.DEFAULTS,
+                PlacementReading.Loads.none(),
+                Map.of())
+            .with(new StartPlaces(ties(), reports)),
         guests,
         storages,
         OrderFile.parse(order).rules(),

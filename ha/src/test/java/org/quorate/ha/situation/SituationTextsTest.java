@@ -37,10 +37,7 @@ class SituationTextsTest {
     assertThat(guest.name()).isEqualTo("web");
     assertThat(guest.size().cpus()).isEqualTo(8);
     assertThat(guest.size().memoryBytes()).isEqualTo(2048L << 20);
-    assertThat(guest.disks())
-        .containsExactly(
-            new Situation.Disk("scsi0", "ceph", false),
-            new Situation.Disk("sata1", "local", false));
+    assertThat(guest.disks()).containsExactly(new Situation.Disk("scsi0", "ceph", false));
     assertThat(guest.devices()).containsExactly("hostpci0");
     assertThat(guest.running()).isTrue();
   }

@@ -174,6 +174,11 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
       if (canKeep && chance(BESIDE_PROXMOX_VE_PERCENT)) {
         around = around.besideProxmoxVe();
       }
+      if (!foreign && !around.proxmoxVe()) {
+        DrawnOutages outages = new DrawnOutages(random, allNodes());
+        demands = demands.withLocalDisks(outages.localDisks(shape));
+        troubles.addAll(outages.troubles());
+      }
       return new Plan(shape.with(demands).within(around), troubles);
     }
 

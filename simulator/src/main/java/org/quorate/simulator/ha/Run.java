@@ -18,6 +18,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.invariant.ExactlyOnceCommand;
 import org.quorate.simulator.ha.invariant.Invariant;
 import org.quorate.simulator.ha.invariant.NoFlapping;
+import org.quorate.simulator.ha.invariant.NoGuestLeftDown;
 import org.quorate.simulator.ha.invariant.NoRestartStorm;
 import org.quorate.simulator.ha.invariant.NoShotWithoutNeed;
 import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
@@ -117,6 +118,7 @@ public final class Run {
               new StaysAtItsSite(),
               new ExactlyOnceCommand(),
               new SettlesWithin(),
+              new NoGuestLeftDown(),
               new NoFlapping(),
               new StartOrderHolds(),
               new NoRestartStorm(),

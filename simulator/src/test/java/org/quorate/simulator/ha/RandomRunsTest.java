@@ -12,8 +12,8 @@ import org.quorate.testing.Seeds;
 /** No seed breaks a promise. A failure prints the seed's command and the end of its story. */
 class RandomRunsTest {
   private static final int SEEDS = 2000;
-  private static final int INVARIANTS = 13;
-  private static final int KINDS_OF_FAULTS = 32;
+  private static final int INVARIANTS = 14;
+  private static final int KINDS_OF_FAULTS = 36;
 
   @Test
   void twoThousandSeeds() {

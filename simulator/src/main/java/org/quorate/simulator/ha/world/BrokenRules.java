@@ -4,9 +4,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.fencing.storage.Reservation;
+import org.quorate.ha.Attendance;
 import org.quorate.ha.CommandBatch;
+import org.quorate.ha.placement.StartPlaces;
 import org.quorate.ha.probe.HealthAction;
 import org.quorate.ha.rules.RulesFile;
+import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -141,6 +144,36 @@ public interface BrokenRules {
 
   /** Whether a node ends its guests before the storage takes it again. */
   default boolean endsGuestsBeforeReadmission() {
+    return true;
+  }
+
+  /** What a node has observed of the others' absences and locks. */
+  default Attendance attendance(Attendance really) {
+    return really;
+  }
+
+  /** How long a member that promised so much may go without a refresh. */
+  default LrmStatus promiseOfAMember(LrmStatus really) {
+    return really;
+  }
+
+  /** Whether a node finds an obstacle before it starts a guest. */
+  default boolean findsObstacle(boolean really) {
+    return really;
+  }
+
+  /** Whether a node checks guests again that could not start. */
+  default boolean checksAgain() {
+    return true;
+  }
+
+  /** Where guests cannot start, as the manager reads it. */
+  default StartPlaces starts(StartPlaces really) {
+    return really;
+  }
+
+  /** Whether nodes that are a majority without the witness have quorum while it is away. */
+  default boolean goesOnWithoutWitness() {
     return true;
   }
 

@@ -85,6 +85,17 @@ public final class Cluster {
     world.schedule.after(world.between(LOSS_MIN_MS, LOSS_MAX_MS), this::form);
   }
 
+  /** The nodes that have quorum by the links and votes as they are, if they have formed a ring. */
+  public List<SimNode> majority() {
+    for (SimNode node : world.nodes()) {
+      Ring ring = node.ring;
+      if (ring != null && (ring.quorate() || isMajority(ring.members().size()))) {
+        return ring.members().stream().map(world::node).toList();
+      }
+    }
+    return List.of();
+  }
+
   private boolean hear(SimNode a, SimNode b) {
     return a.on()
         && b.on()
@@ -124,7 +135,8 @@ public final class Cluster {
 
   private boolean isQuorate(Set<SimNode> group, boolean witnessed) {
     boolean sides = witnessed || world.brokenRules.witnessSidesWithAll();
-    return isMajority(group.size() + (sides ? device.votes() : 0));
+    boolean held = device.votes() > 0 && !sides && !world.brokenRules.goesOnWithoutWitness();
+    return !held && isMajority(group.size() + (sides ? device.votes() : 0));
   }
 
   /** Of the nodes' votes and the witness's. */

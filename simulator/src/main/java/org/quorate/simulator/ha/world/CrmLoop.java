@@ -48,6 +48,7 @@ final class CrmLoop {
   private CommandBatch batch = CommandBatch.NONE;
   private String batchTaken = "";
   private final CrmLocks locks;
+  private final WatchLoop watch;
   private final List<HaEvent> story = new ArrayList<>();
   private long rounds;
 
@@ -56,6 +57,7 @@ final class CrmLoop {
     this.world = process.world;
     this.self = process.node;
     this.locks = new CrmLocks(self.name);
+    this.watch = new WatchLoop(process, this::wake);
   }
 
   /** Whether it is master and, by its own watch, may have the lock. */
@@ -74,8 +76,13 @@ final class CrmLoop {
   }
 
   void start() {
+    watch.start();
+    rounds();
+  }
+
+  private void rounds() {
     wake();
-    process.later(process.period() + world.between(0, 200), this::start);
+    process.later(process.period() + world.between(0, 200), this::rounds);
   }
 
   void resultsMayHaveChanged() {
@@ -136,7 +143,8 @@ final class CrmLoop {
         tree != null && tree.hasCommands(),
         process.provenOff(),
         placement(rules, tree, self),
-        process.shutdown() != null);
+        process.shutdown() != null,
+        watch.attendance());
   }
 
   /**
@@ -152,7 +160,8 @@ final class CrmLoop {
         Map.of(),
         ReplicaPlaces.NONE,
         by.world.brokenRules.sites(by.world.around.sites()),
-        StorageLoop.places(by));
+        StorageLoop.places(by),
+        StartLoop.places(by));
   }
 
   private void step(CrmReading reading, Answers answers) {

@@ -62,7 +62,7 @@ final class GuestJobs {
         world.between(1000, 8000),
         ended,
         over -> {
-          if (target == null || !isReady(target, guest)) {
+          if (target == null || !isReady(target, guest) || !isMovable(guest, world.node(target))) {
             over.accept(false);
             return;
           }
@@ -82,6 +82,13 @@ final class GuestJobs {
                 over.accept(moved);
               });
         });
+  }
+
+  /** A guest that runs needs its disks on the target at once; local ones are not copied. */
+  private boolean isMovable(ServiceId guest, SimNode there) {
+    return !there.refusesMigrations()
+        && there.hasDisksOf(guest)
+        && !(node.running.contains(guest) && there.hasObstacle(guest));
   }
 
   private boolean isReady(NodeName target, ServiceId guest) {

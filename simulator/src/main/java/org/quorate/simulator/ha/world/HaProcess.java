@@ -262,7 +262,7 @@ final class HaProcess {
   /** Writes; the answer is false also when it is not known what became of the write. */
   void write(Tree.Write write, Consumer<Boolean> answer) {
     long slowMs = node.filesSlowMs();
-    if (node.filesFail()) {
+    if (node.filesFail() || node.isDiskFull()) {
       later(1, () -> answer.accept(false));
     } else if (slowMs > FILE_LIMIT_MS) {
       world.schedule.after(slowMs, () -> world.cluster.write(node, write, late -> {}));

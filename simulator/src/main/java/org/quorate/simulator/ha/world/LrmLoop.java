@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.Answers;
@@ -33,6 +34,7 @@ final class LrmLoop {
   private static final int THINKING_MAX_MS = 20;
 
   private static final int LATE_MAX_MS = 60_000;
+  private static final int DEFERRED_MS = 50;
 
   private final HaProcess process;
   private final World world;
@@ -45,6 +47,7 @@ final class LrmLoop {
   private final SimulatedStartOrder order;
   private final HealthLoop health;
   private final StorageLoop storages;
+  private final StartLoop starts;
   private LrmMemory memory = LrmMemory.initial();
   private boolean busy;
   private boolean again;
@@ -64,6 +67,7 @@ final class LrmLoop {
     this.order = new SimulatedStartOrder(process, this::wake);
     this.health = new HealthLoop(process, this);
     this.storages = new StorageLoop(process, this);
+    this.starts = new StartLoop(process, this);
   }
 
   Optional<LrmMemory> memoryBetweenRounds() {
@@ -88,6 +92,7 @@ final class LrmLoop {
   void start() {
     health.start();
     storages.start();
+    starts.start();
     rounds();
   }
 
@@ -143,12 +148,18 @@ final class LrmLoop {
         process.shutdown(),
         LrmReading.MAX_WORKERS_DEFAULT,
         !self.seesForeigners(),
-        order.waiting(),
+        waiting(),
         world.brokenRules.armsFirst(),
         tree != null && toldUnguarded(tree),
         remedies(),
         memory.state() == LrmState.WAIT_FOR_AGENT_LOCK && self.busy.isEmpty() && holdsLock(),
         Set.of());
+  }
+
+  private Set<ServiceId> waiting() {
+    Set<ServiceId> waiting = new TreeSet<>(order.waiting());
+    waiting.addAll(starts.blocked());
+    return waiting;
   }
 
   private Map<ServiceId, Remedy> remedies() {
@@ -249,7 +260,8 @@ final class LrmLoop {
   /** Not written is no failure: the next round writes again. */
   private void tell(LrmStatus decided, Consumer<Boolean> next) {
     Terms wanted = process.lookAtTerms();
-    LrmStatus status = decided.unguardedIf(world.brokenRules.tellsUnguarded(decided.unguarded()));
+    LrmStatus told = decided.unguardedIf(world.brokenRules.tellsUnguarded(decided.unguarded()));
+    LrmStatus status = process.profile == Profile.FAST ? told.byQuorate() : told;
     process.write(
         new Tree.Write.SetLrmStatus(self.name, order.told(status.promising(wanted.promiseMs()))),
         done -> {
@@ -287,11 +299,21 @@ final class LrmLoop {
         self.watchdog.armedBy(Watchdog.Client.LRM) || world.brokenRules.ignoresTheWatchdog();
     long ageMs = world.brokenRules.leaseAge(process.leaseAge(lock));
     boolean young = process.terms().filter(terms -> terms.lease().mayStart(ageMs)).isPresent();
-    if (armed && young) {
-      jobs.start(job.service(), cause, ok -> report(job, ok));
-    } else {
-      report(job, false);
+    ServiceId sid = job.service();
+    if (starts.isBlocked(sid) || !(armed && young)) {
+      ended(FinishedJob.deferred(job), DEFERRED_MS);
+      return;
     }
+    jobs.start(
+        sid,
+        cause,
+        ok -> {
+          if (!ok && self.runs(process) && starts.isBlocked(sid)) {
+            ended(FinishedJob.deferred(job), DEFERRED_MS);
+          } else {
+            report(job, ok);
+          }
+        });
   }
 
   private void report(Job job, boolean ok) {
@@ -307,12 +329,25 @@ final class LrmLoop {
   }
 
   private void ended(Job job, boolean ok, long delayMs) {
+    ended(new FinishedJob(job, ok), delayMs);
+  }
+
+  private void ended(FinishedJob end, long delayMs) {
+    Job job = end.job();
     process.later(
         delayMs,
         () -> {
-          world.trace(() -> self.name + " job " + job.service() + " " + job.command() + " " + ok);
+          world.trace(
+              () ->
+                  self.name
+                      + " job "
+                      + job.service()
+                      + " "
+                      + job.command()
+                      + " "
+                      + (end.deferred() ? "deferred" : end.ok()));
           running.remove(job);
-          finished.add(new FinishedJob(job, ok));
+          finished.add(end);
           wake();
         });
   }

@@ -38,6 +38,9 @@ public final class SimNode {
   /** Which node lacks the storage of the disks. */
   final StatusValues storageValues;
 
+  /** Which guests each node cannot start. */
+  final StatusValues startValues;
+
   final Set<ServiceId> running = new TreeSet<>();
 
   /** Guests with a job of the API under way. */
@@ -73,6 +76,14 @@ public final class SimNode {
   private Profile profile;
   private long filesSlowMs;
   private boolean filesFail;
+
+  /** Whether its database cannot be written; it reads what it had, and stays a member. */
+  private boolean diskFull;
+
+  /** Whether the storage has no room for a start. */
+  private boolean storageFull;
+
+  private boolean refusesMigrations;
 
   /** When its files were last made ill or well. */
   private long filesSinceMs;
@@ -111,6 +122,7 @@ public final class SimNode {
     this.watchdog = new Watchdog(world, this);
     this.values = new StatusValues(world, this, node -> node.values);
     this.storageValues = new StatusValues(world, this, node -> node.storageValues);
+    this.startValues = new StatusValues(world, this, node -> node.startValues);
     this.profile = profile;
   }
 
@@ -143,6 +155,7 @@ public final class SimNode {
     ring = null;
     values.booted();
     storageValues.booted();
+    startValues.booted();
     lockSeenMs.clear();
     setTree(tree);
     world.cluster.changed();
@@ -298,6 +311,10 @@ public final class SimNode {
     results = next;
   }
 
+  public boolean disturbsResults() {
+    return results != Results.COME;
+  }
+
   Results results() {
     return results;
   }
@@ -311,6 +328,53 @@ public final class SimNode {
   public void failFiles(boolean now) {
     filesFail = now;
     filesSinceMs = world.schedule.nowMs();
+  }
+
+  /** Its root disk is full, or has room again. */
+  public void fillDisk(boolean full) {
+    diskFull = full;
+    filesSinceMs = world.schedule.nowMs();
+  }
+
+  boolean isDiskFull() {
+    return diskFull;
+  }
+
+  /** Nothing starts here while the storage is full; what runs then fails. */
+  public void fillStorage(boolean full) {
+    storageFull = full;
+    if (full) {
+      List.copyOf(running).forEach(this::killGuest);
+    }
+  }
+
+  /** Migrations to this node fail, as while its API is starting. */
+  public void refuseMigrations(boolean now) {
+    refusesMigrations = now;
+  }
+
+  public boolean refusesMigrations() {
+    return refusesMigrations;
+  }
+
+  boolean hasDisksOf(ServiceId guest) {
+    return name.equals(world.demands.localDisks().getOrDefault(guest, name));
+  }
+
+  /** Whether a start here would fail for a reason that a check finds. */
+  public boolean hasObstacle(ServiceId guest) {
+    return storageAway || storageFull || !hasDisksOf(guest);
+  }
+
+  /** Whether Quorate's daemon runs here undisturbed. */
+  public boolean isSound() {
+    return on
+        && process != null
+        && process.profile == Profile.FAST
+        && process.shutdown() == null
+        && writes(0)
+        && !watchdog.isBroken()
+        && results == Results.COME;
   }
 
   long filesSlowMs() {
@@ -330,14 +394,18 @@ public final class SimNode {
     }
   }
 
-  boolean isStartable(ServiceId guest) {
-    return !unstartable.contains(guest) && !storageAway;
+  public boolean isStartable(ServiceId guest) {
+    return !unstartable.contains(guest) && !hasObstacle(guest);
   }
 
   /** Kills the guests' processes; false while one may still be about to run. */
   boolean stopAllGuests() {
     boolean ended = List.copyOf(running).stream().filter(guest -> !end(guest)).findAny().isEmpty();
     return ended && busy.isEmpty() || world.brokenRules.forgetsStarts();
+  }
+
+  public boolean runs(ServiceId guest) {
+    return running.contains(guest);
   }
 
   public boolean runsGuests() {
@@ -466,7 +534,7 @@ public final class SimNode {
   /** Whether its daemon has worked for so long, and what it writes has arrived. */
   public boolean writes(long forMs) {
     long sinceMs = Math.max(filesSinceMs, pausedUntilMs);
-    return !filesFail && filesSlowMs == 0 && world.schedule.nowMs() - sinceMs > forMs;
+    return !filesFail && !diskFull && filesSlowMs == 0 && world.schedule.nowMs() - sinceMs > forMs;
   }
 
   public long nowMs() {
@@ -482,6 +550,7 @@ public final class SimNode {
     ringSinceMs = world.schedule.nowMs();
     values.sayAgain();
     storageValues.sayAgain();
+    startValues.sayAgain();
     HaProcess now = process;
     if (now != null) {
       now.membershipChanged();

@@ -48,6 +48,10 @@ public final class Watchdog {
     broken = now;
   }
 
+  boolean isBroken() {
+    return broken;
+  }
+
   public boolean armedBy(Client client) {
     return shownMs.containsKey(client);
   }

@@ -1,0 +1,55 @@
+package org.quorate.ha.crm;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/**
+ * Migrations that failed lately. The manager does not choose the same target for the same service
+ * during a pause, so that it tries other nodes and does not repeat a failure in every round.
+ */
+public record FailedMigrations(Map<Migration, Pause> pauses) {
+  static final FailedMigrations NONE = new FailedMigrations(Map.of());
+
+  /** Most failures are a daemon that is still starting. */
+  static final long FIRST_PAUSE_MS = 15_000;
+
+  static final long LONGEST_PAUSE_MS = 60_000;
+
+  /** A failure so long after the last pause is not the same one. */
+  private static final long FORGOTTEN_MS = 600_000;
+
+  /** A service and where it was to go. */
+  public record Migration(ServiceId sid, NodeName target) {}
+
+  /** On the master's monotonic clock. */
+  public record Pause(long untilMs, long lengthMs) {}
+
+  public FailedMigrations {
+    pauses = Map.copyOf(pauses);
+  }
+
+  /** Without what is forgotten by then. */
+  FailedMigrations at(long nowMs) {
+    Map<Migration, Pause> left = new HashMap<>(pauses);
+    return left.values().removeIf(pause -> nowMs - pause.untilMs() > FORGOTTEN_MS)
+        ? new FailedMigrations(left)
+        : this;
+  }
+
+  /** With one more failure, which doubles the pause. */
+  FailedMigrations with(ServiceId sid, NodeName target, long nowMs) {
+    Migration migration = new Migration(sid, target);
+    Pause last = pauses.get(migration);
+    long lengthMs = last == null ? FIRST_PAUSE_MS : Math.min(2 * last.lengthMs(), LONGEST_PAUSE_MS);
+    Map<Migration, Pause> more = new HashMap<>(pauses);
+    more.put(migration, new Pause(nowMs + lengthMs, lengthMs));
+    return new FailedMigrations(more);
+  }
+
+  boolean isPaused(ServiceId sid, NodeName target, long nowMs) {
+    Pause pause = pauses.get(new Migration(sid, target));
+    return pause != null && nowMs < pause.untilMs();
+  }
+}

@@ -1,0 +1,129 @@
+package org.quorate.ha.daemon;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.ha.HaEvent;
+import org.quorate.ha.NodeReading;
+import org.quorate.ha.explain.EventSentences;
+import org.quorate.ha.files.StartReportJson;
+import org.quorate.ha.guestcalls.Guests;
+import org.quorate.ha.lrm.LrmMemory;
+import org.quorate.ha.round.StartWatch;
+import org.quorate.ha.status.StartReport;
+import org.quorate.ha.watch.Cluster;
+import org.quorate.ha.watch.Rounds;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs {@link StartWatch}: checks guests that cannot start, and shows the result to all nodes. */
+final class StartRounds implements Rounds.Round {
+  private static final Logger LOG = LoggerFactory.getLogger("starts");
+
+  private static final Duration PERIOD = Duration.ofSeconds(5);
+
+  /** While a guest is down. */
+  private static final Duration URGENT = Duration.ofSeconds(2);
+
+  /** Status values do not outlive the cluster file system's daemon. */
+  private static final long SHOWN_AGAIN_MS = 30_000;
+
+  private final Node node;
+  private final Guests guests;
+  private final StartWatch watch;
+  private final Supplier<Optional<LrmRounds.LastRound>> lrm;
+  private final Runnable wakeLrm;
+
+  /** What was last shown; null = nothing yet. */
+  private @Nullable StartReport shown;
+
+  /** When that was. */
+  private long shownMs;
+
+  StartRounds(
+      Node node, Guests guests, Supplier<Optional<LrmRounds.LastRound>> lrm, Runnable wakeLrm) {
+    this.node = node;
+    this.guests = guests;
+    this.watch = new StartWatch(node.self());
+    this.lrm = lrm;
+    this.wakeLrm = wakeLrm;
+  }
+
+  /** Guests whose start is not attempted. */
+  Set<ServiceId> blocked() {
+    return watch.blocked();
+  }
+
+  /** Checks now whether something keeps the guest from starting here. From any thread. */
+  boolean isBlocked(ServiceId sid) {
+    try {
+      Optional<String> obstacle = guests.obstacle(sid);
+      if (watch.checked(sid, obstacle)) {
+        LOG.info(
+            "{}: {}",
+            sid,
+            obstacle.map(why -> "cannot start here: " + why).orElse("can start here again"));
+      }
+      return obstacle.isPresent();
+    } catch (IOException unknown) {
+      LOG.debug("{}: not known whether it can start here: {}", sid, unknown.getMessage());
+      watch.unknown(sid);
+      return false;
+    }
+  }
+
+  @Override
+  public Duration run() {
+    Optional<ClusterInfo> info = node.cluster().info().filter(ClusterInfo::clustered);
+    Optional<LrmRounds.LastRound> last = lrm.get();
+    if (info.isEmpty() || last.isEmpty()) {
+      return URGENT;
+    }
+    List<NodeName> up =
+        Cluster.nodes(info.get()).stream().filter(NodeReading::up).map(NodeReading::name).toList();
+    Map<NodeName, StartReport> reports = StartReportJson.shown(up, node.cluster()::published);
+    LrmMemory memory = last.get().memory();
+    Set<ServiceId> due = watch.due(memory.seen(), last.get().reading().runningGuests(), reports);
+    Set<ServiceId> blocked = watch.blocked();
+    show(watch.report(memory, reports)); // a check may take seconds
+    for (ServiceId sid : due) {
+      if (!isBlocked(sid) && blocked.contains(sid)) {
+        wakeLrm.run();
+      }
+    }
+    show(watch.report(lrm.get().orElse(last.get()).memory(), reports));
+    return due.isEmpty() ? PERIOD : URGENT;
+  }
+
+  private void show(StartReport report) {
+    long now = node.monotonicMs().getAsLong();
+    StartReport before = shown;
+    if (report.equals(before) && now - shownMs < SHOWN_AGAIN_MS
+        || !node.cluster().publish(StartReportJson.KEY, StartReportJson.text(report))) {
+      return;
+    }
+    shown = report;
+    shownMs = now;
+    for (ServiceId sid : new TreeSet<>(report.waiting())) {
+      if (before == null || !before.waiting().contains(sid)) {
+        String why =
+            "cannot start on " + node.self() + " and waits: " + report.obstacles().get(sid);
+        node.cluster()
+            .remember(
+                HaEvent.of(EventSentences.GUEST_FAILED, "service", sid, "why", why),
+                Instant.now().getEpochSecond());
+        node.cluster().log(sid + " " + why);
+      }
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package org.quorate.ha.files;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.quorate.ha.placement.HostTies;
+import org.quorate.ha.situation.GuestText;
+import org.quorate.ha.situation.GuestTies;
+import org.quorate.ha.situation.Situation;
+import org.quorate.ha.situation.StorageText;
+import org.quorate.ha.status.ServiceConfig;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.replication.ReplicaLookup;
+import org.quorate.model.replication.ReplicationJob;
+
+/**
+ * Reads what ties HA guests to nodes. An instance keeps each answer until {@link #changed} names
+ * the guest's file, so that a round does not read every configuration.
+ */
+public final class TieFiles {
+  /** The files that concern every guest. */
+  private record Texts(String storages, String jobs) {}
+
+  private final HaFiles files;
+
+  /** By the path of the guest's configuration; emptied when {@link #texts} differ. */
+  private final Map<String, HostTies> answers = new HashMap<>();
+
+  /** Paths that changed since the last reading; any thread adds, the next reading takes all. */
+  private final Set<String> changed = ConcurrentHashMap.newKeySet();
+
+  private Texts texts = new Texts("", "");
+
+  public TieFiles(HaFiles files) {
+    this.files = files;
+  }
+
+  /** A file changed; any file, if the path is empty. From any thread. */
+  public void changed(String path) {
+    if (path.isEmpty() || path.startsWith("nodes/") && path.endsWith(".conf")) {
+      changed.add(path);
+    }
+  }
+
+  /**
+   * The ties of those services that have any. From one thread at a time.
+   *
+   * @param reread whether the guests of a node are read anew: a failover relies on no old answer
+   */
+  public Map<ServiceId, HostTies> read(
+      Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
+    Set<String> paths = Set.copyOf(changed);
+    changed.removeAll(paths);
+    answers.keySet().removeAll(paths);
+    if (services.isEmpty() || paths.contains("")) {
+      answers.clear();
+    }
+    if (services.isEmpty()) {
+      return Map.of();
+    }
+    Texts now = new Texts(text("storage.cfg"), text(ReplicationJob.FILE));
+    if (!now.equals(texts)) {
+      answers.clear();
+      texts = now;
+    }
+    return ties(services, reread);
+  }
+
+  private Map<ServiceId, HostTies> ties(
+      Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
+    Map<String, Situation.Storage> storages = StorageText.parse(texts.storages());
+    ReplicaLookup lookup = new ReplicaLookup(files.tree()::read);
+    Map<ServiceId, HostTies> tied = new HashMap<>();
+    for (Map.Entry<ServiceId, ServiceConfig> service : services.entrySet()) {
+      ServiceId sid = service.getKey();
+      NodeName home = service.getValue().home();
+      String path = HaFiles.guestPath(sid, home);
+      HostTies ties = reread.test(home) ? null : answers.get(path);
+      if (ties == null) {
+        boolean replicated =
+            !texts.jobs().isBlank() && !lookup.jobs(VmId.parse(sid.name())).isEmpty();
+        ties =
+            GuestTies.of(
+                GuestText.parse(sid.type(), text(path), home, false), storages, replicated);
+        answers.put(path, ties);
+      }
+      if (!ties.ties().isEmpty()) {
+        tied.put(sid, ties);
+      }
+    }
+    return tied;
+  }
+
+  private String text(String path) throws IOException {
+    return files.tree().read(path).orElse("");
+  }
+}

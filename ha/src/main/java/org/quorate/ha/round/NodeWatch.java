@@ -1,0 +1,175 @@
+package org.quorate.ha.round;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.lease.Lease;
+import org.quorate.ha.Attendance;
+import org.quorate.ha.LockName;
+import org.quorate.ha.NodeReading;
+import org.quorate.ha.status.LrmMode;
+import org.quorate.ha.status.LrmStatus;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.model.NodeName;
+
+/**
+ * Watches absences and locks on every node, so that a new master does not start counting anew, and
+ * a member that has lost its lease is treated like a node that is cut off.
+ *
+ * <p>A lock has <em>lapsed</em> when this node has seen it unchanged, in one unchanged view of the
+ * cluster, for as long as its holder promised to act after a refresh. It may then be broken, if it
+ * is still unchanged: docs/design/0010-leases.md, "A member that loses its lease".
+ */
+public final class NodeWatch {
+  /** How long an LRM that promises nothing may take to get its lock once it has work. */
+  static final long WITHOUT_LOCK_MAX_MS = 60_000;
+
+  /** A lock that is held; the digest changes with every refresh. */
+  public record HeldLock(NodeName holder, String digest) {}
+
+  /**
+   * One observation.
+   *
+   * @param nowMs monotonic clock of this node, read after the locks
+   * @param view changes whenever quorum, membership or this node's synchronization did
+   * @param leasesCount every refresh is acknowledged by a majority of the nodes
+   */
+  public record Reading(
+      long nowMs,
+      long view,
+      NodeName self,
+      List<NodeReading> nodes,
+      ManagerStatus status,
+      Map<NodeName, LrmStatus> lrms,
+      Map<LockName, HeldLock> locks,
+      boolean leasesCount) {}
+
+  /** A lock that may be broken while its digest and its holder's promise are still these. */
+  public record Lapsed(LockName lock, HeldLock held, long promiseMs) {}
+
+  /** What follows from the observations so far. */
+  public record Verdict(Attendance attendance, List<Lapsed> lapsed) {}
+
+  /**
+   * The time in which a lock was not refreshed.
+   *
+   * @param held null = its owner does not hold it
+   * @param refreshed it began with a refresh, not with this node's first look
+   */
+  private record Silence(@Nullable HeldLock held, long sinceMs, boolean refreshed) {}
+
+  private final Map<NodeName, Long> absentSinceMs = new HashMap<>();
+
+  /** Of the manager lock and the members' agent locks; emptied when the view changes. */
+  private final Map<LockName, Silence> silences = new HashMap<>();
+
+  private long view;
+
+  /** This node has no quorum: what it counted so far is void. */
+  public void interrupt() {
+    absentSinceMs.clear();
+    silences.clear();
+  }
+
+  /** Call only with quorum and current files. */
+  public Verdict observe(Reading now) {
+    if (now.view() != view) {
+      view = now.view();
+      silences.clear();
+    }
+    Set<NodeName> unresponsive = new TreeSet<>();
+    List<Lapsed> lapsed = new ArrayList<>();
+    for (NodeReading node : now.nodes()) {
+      if (node.up()) {
+        absentSinceMs.remove(node.name());
+      } else {
+        absentSinceMs.putIfAbsent(node.name(), now.nowMs());
+      }
+      if (isUnresponsive(now, node, lapsed)) {
+        unresponsive.add(node.name());
+      }
+    }
+    watchManager(now).ifPresent(lapsed::add);
+    return new Verdict(new Attendance(absentSinceMs, unresponsive), List.copyOf(lapsed));
+  }
+
+  private boolean isUnresponsive(Reading now, NodeReading node, List<Lapsed> lapsed) {
+    LockName lock = LockName.agent(node.name());
+    LrmStatus lrm = guardedLrm(now, node.name());
+    boolean listed = now.status().unresponsive().contains(node.name());
+    if (lrm == null || !node.member()) {
+      silences.remove(lock);
+      return lrm != null && listed;
+    }
+    HeldLock held = now.locks().get(lock);
+    held = held != null && held.holder().equals(node.name()) ? held : null;
+    boolean busy = now.status().active(node.name()) > 0 && (listed || !isEnding(lrm));
+    Silence silence = silence(lock, held, busy, now.nowMs());
+    OptionalLong promise = now.leasesCount() ? lrm.promise() : OptionalLong.empty();
+    long limitMs =
+        promise.isPresent()
+            ? Lease.deadlineMs(promise.getAsLong())
+            : held == null ? WITHOUT_LOCK_MAX_MS : Lease.LOCK_LIFETIME_MS;
+    boolean overdue = now.nowMs() - silence.sinceMs() >= limitMs;
+    boolean decides =
+        now.self().equals(now.status().masterNode()) && !now.self().equals(node.name());
+    if (overdue && busy && decides && held != null && promise.isPresent()) {
+      lapsed.add(new Lapsed(lock, held, promise.getAsLong()));
+    }
+    return overdue ? busy || listed : listed && !silence.refreshed();
+  }
+
+  /** A master that is a member and cannot refresh its lock would hold up every recovery. */
+  private Optional<Lapsed> watchManager(Reading now) {
+    HeldLock held = now.locks().get(LockName.MANAGER);
+    Silence silence = silence(LockName.MANAGER, held, false, now.nowMs());
+    if (held == null || held.holder().equals(now.self()) || !now.leasesCount()) {
+      return Optional.empty();
+    }
+    LrmStatus lrm = guardedLrm(now, held.holder());
+    OptionalLong promise = lrm == null ? OptionalLong.empty() : lrm.promise();
+    boolean member =
+        now.nodes().stream().anyMatch(node -> node.name().equals(held.holder()) && node.member());
+    return member
+            && promise.isPresent()
+            && now.nowMs() - silence.sinceMs() >= Lease.deadlineMs(promise.getAsLong())
+        ? Optional.of(new Lapsed(LockName.MANAGER, held, promise.getAsLong()))
+        : Optional.empty();
+  }
+
+  /**
+   * @param needed a lock that is missing counts as one that is not refreshed
+   */
+  private Silence silence(LockName lock, @Nullable HeldLock held, boolean needed, long nowMs) {
+    Silence before = silences.get(lock);
+    Silence after;
+    if (before == null) {
+      after = new Silence(held, nowMs, false);
+    } else if (held == null) {
+      after = new Silence(null, needed ? before.sinceMs() : nowMs, false);
+    } else {
+      after = held.equals(before.held()) ? before : new Silence(held, nowMs, true);
+    }
+    silences.put(lock, after);
+    return after;
+  }
+
+  /** Null unless the node's guests end with its lease, and its LRM reports back afterwards. */
+  private static @Nullable LrmStatus guardedLrm(Reading now, NodeName node) {
+    LrmStatus lrm = now.lrms().get(node);
+    boolean guarded =
+        lrm != null && lrm.reportsBack() && lrm.stopsByItself() && now.status().disarm() == null;
+    return guarded ? lrm : null;
+  }
+
+  /** It gives its lock back on purpose. */
+  private static boolean isEnding(LrmStatus lrm) {
+    return lrm.mode() == LrmMode.SHUTDOWN || lrm.mode() == LrmMode.RESTART;
+  }
+}

@@ -1,0 +1,21 @@
+package org.quorate.simulator.ha.fault;
+
+import org.quorate.simulator.ha.world.SimNode;
+import org.quorate.simulator.ha.world.World;
+
+/** After a power failure the nodes boot at once, and their storage comes later. */
+public record LateStorage() implements Fault {
+  @Override
+  public void strike(World world) {
+    for (SimNode node : world.nodes()) {
+      node.powerOff();
+      node.loseStorage();
+      node.powerOn();
+    }
+  }
+
+  @Override
+  public void heal(World world) {
+    world.nodes().forEach(SimNode::regainStorage);
+  }
+}
