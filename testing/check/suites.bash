@@ -55,6 +55,7 @@ suite_guests() {
   prepare lab
   stage "tests tagged guests" tagged_tests guests -DexcludedGroups=other-qemu
   stage "with the QEMU of the other Debian release" with_other_qemu
+  stage "guests' network under ifupdown2" bin/test-guest-network "$(tagged_sources guest-network | class_names)"
 }
 
 suite_migration() {

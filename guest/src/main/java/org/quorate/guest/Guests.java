@@ -48,6 +48,7 @@ public final class Guests {
   private final Endings endings;
   private final GuestWatch watch;
   private final Standstills standstills;
+  private final GuestCables cables;
   private final GuestAgents agents;
   private final RunningMachines machines;
   private final Disks disks;
@@ -89,6 +90,7 @@ public final class Guests {
     stop = new GuestStop(at);
     endings = new Endings(at);
     standstills = new Standstills(at);
+    cables = new GuestCables(at);
     watch = new GuestWatch(at, standstills);
     agents = new GuestAgents(at);
     machines = new RunningMachines(at, standstills);
@@ -412,6 +414,11 @@ public final class Guests {
   /** The guests whose QEMU lives and does not execute them. */
   public Standstills standstills() {
     return standstills;
+  }
+
+  /** The connections of running guests to the host's bridges. */
+  public GuestCables cables() {
+    return cables;
   }
 
   /** What guests read at their first start. */

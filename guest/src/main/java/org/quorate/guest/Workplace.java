@@ -51,7 +51,7 @@ record Workplace(
         storages,
         new RunFiles(settings.run().toString()),
         new GuestLocks(settings.locks()),
-        new Taps(),
+        new Taps(settings.nodes().resolveSibling("")),
         HostProbe.of(settings.qemu()),
         new KeptReplicas(settings, store, storages),
         new Courtesy(),

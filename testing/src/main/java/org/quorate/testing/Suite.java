@@ -29,6 +29,9 @@ public final class Suite {
   /** Part of the suite {@code guests}: needs the QEMU of the other Debian release too. */
   public static final String OTHER_QEMU = "other-qemu";
 
+  /** Part of the suite {@code guests}: needs a kernel with VLANs, and ifupdown2. */
+  public static final String GUEST_NETWORK = "guest-network";
+
   /** Live migration in a lab, under faults. */
   public static final String MIGRATION = "migration";
 

@@ -135,6 +135,7 @@ import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.MigrationObstacles;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.qemu.QuorumNow;
+import org.quorate.api.qemu.TaskProgress;
 import org.quorate.api.replication.GuestReplicator;
 import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
@@ -268,7 +269,13 @@ public final class ApiDaemon implements AutoCloseable {
             programs, new StorageFile(tree, fileLocks::hold), settings.node(), Path.of("/")));
     NetworkFiles network = new NetworkFiles(Path.of("/"));
     Reload reload =
-        new Reload(Path.of("/"), network, programs, () -> members(cluster), REJOIN_LIMIT);
+        new Reload(
+            Path.of("/"),
+            network,
+            programs,
+            () -> members(cluster),
+            REJOIN_LIMIT,
+            log -> guests.cables().repair(new TaskProgress(log)));
     methods.add(new NetworkMethods(Path.of("/"), network));
     methods.add(new NetworkChanges(network, reload));
     methods.add(new SystemMethods(Path.of("/"), programs));
@@ -494,6 +501,8 @@ public final class ApiDaemon implements AutoCloseable {
             new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
                 .watch(guests),
             SharedMemory.watch(guests.machines(), nodeConfig),
+            new GuestNetwork(line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
+                .watch(guests.cables()),
             new PausedGuests(
                     line -> clusterLog(clusterFs, SYSLOG_ERROR, line),
                     line -> clusterLog(clusterFs, SYSLOG_INFO, line))

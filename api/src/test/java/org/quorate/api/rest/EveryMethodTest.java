@@ -103,7 +103,7 @@ class EveryMethodTest {
     HostDevices devices = new HostDevices(host.resolve("sys"), host.resolve("pci.ids"));
     HostCommands commands = argv -> "LoadState=loaded\n";
     NetworkFiles network = new NetworkFiles(host);
-    Reload reload = new Reload(host, network, commands, Set::of, Duration.ZERO);
+    Reload reload = new Reload(host, network, commands, Set::of, Duration.ZERO, log -> {});
     try (TestNode node =
         new TestNode(
             "node1",

@@ -43,6 +43,18 @@ record Cabling(List<String> links, List<String> vlans, List<String> limits) {
     return new Cabling(links, bridge.aware() ? vlans(tap) : withoutTrunks(tap), limits);
   }
 
+  /** The bridge for a VLAN beside one that is not VLAN-aware. */
+  static String vlanBridge(String bridge, int tag) {
+    return bridge + "v" + tag;
+  }
+
+  /** The commands for {@code ip} that give the card's VLAN bridge its uplinks. */
+  static List<String> uplinks(Tap tap, Switch bridge) {
+    List<String> links = new ArrayList<>();
+    var unused = ownBridge(tap, tap.tag().orElseThrow(), bridge, links);
+    return links;
+  }
+
   /** Those commands for {@code ip} that lay the cable of a card which is there. */
   List<String> moving(String tap) {
     return links.stream()
@@ -108,7 +120,7 @@ record Cabling(List<String> links, List<String> vlans, List<String> limits) {
   }
 
   private static String ownBridge(Tap tap, int tag, Switch bridge, List<String> links) {
-    String own = name(tap.bridge() + "v" + tag);
+    String own = name(vlanBridge(tap.bridge(), tag));
     if (!bridge.interfaces().contains(own)) {
       links.add("link add name " + own + " type bridge");
     }

@@ -43,7 +43,7 @@ record Switch(boolean aware, List<String> uplinks, Set<String> interfaces) {
         || String.valueOf(port.getFileName()).contains(".");
   }
 
-  private static Set<String> names(Path directory) throws IOException {
+  static Set<String> names(Path directory) throws IOException {
     Set<String> names = new TreeSet<>();
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> found = Files.newDirectoryStream(directory)) {

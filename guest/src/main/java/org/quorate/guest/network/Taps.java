@@ -8,19 +8,56 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.guest.config.MacAddress;
+import org.quorate.guest.config.Net;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.process.Program;
+import org.quorate.storage.process.Whole;
 
 /** Makes and removes tap interfaces. One {@code ip -batch} per guest, its commands on stdin. */
 public final class Taps {
   private static final Path INTERFACES = Path.of("/sys/class/net");
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final String TAP = "tap";
+
+  private static final Pattern CREATION = Pattern.compile("link add (?:link \\S+ )?name (\\S+) .*");
+
+  /** Makes a look at the host's interfaces and the change that follows from it one step. */
+  private static final ReentrantLock LOCK = new ReentrantLock();
+
+  private final BridgeAbsence absence;
+
+  /**
+   * @param etcPve normally {@code /etc/pve}
+   */
+  public Taps(Path etcPve) {
+    absence = new BridgeAbsence(Path.of("/"), etcPve);
+  }
+
+  /** Runs work while no other thread creates or moves an interface. */
+  public <T> T exclusively(Whole.Work<T> work) throws IOException, InterruptedException {
+    LOCK.lockInterruptibly();
+    try {
+      return work.run();
+    } finally {
+      LOCK.unlock();
+    }
+  }
+
+  /** The host's interfaces now. */
+  public Topology topology() throws IOException {
+    return Topology.of(INTERFACES);
+  }
 
   /** Bytes through a guest's cards, as the guest counts them. */
   public record Traffic(long in, long out) {}
@@ -32,7 +69,7 @@ public final class Taps {
 
   /** Why a bridge for which {@link #bridgeExists} is false cannot be used. */
   public String absence(String bridge) {
-    return "bridge '" + bridge + "' does not exist on this node";
+    return absence.of(bridge);
   }
 
   /** Why the card cannot be plugged in on this host now; empty if it can. */
@@ -74,11 +111,13 @@ public final class Taps {
 
   /** Makes one more and plugs it into its bridge. */
   public void add(Tap tap) throws IOException, InterruptedException {
-    Cabling cabling = Cabling.of(tap, Switch.of(INTERFACES, tap.bridge()));
-    run(cabling.links());
-    if (!cabling.vlans().isEmpty()) {
-      batch("bridge", cabling.vlans());
-    }
+    Cabling cabling =
+        exclusively(
+            () -> {
+              Cabling made = Cabling.of(tap, Switch.of(INTERFACES, tap.bridge()));
+              connect(tap, made.links(), made.vlans());
+              return made;
+            });
     if (!cabling.limits().isEmpty()) {
       batch("tc", cabling.limits());
     }
@@ -93,12 +132,154 @@ public final class Taps {
     if (!mtu(tap.name()).equals(mtu(tap.bridge()))) {
       return false;
     }
+    return exclusively(
+        () -> {
+          replug(tap);
+          return true;
+        });
+  }
+
+  private void replug(Tap tap) throws IOException, InterruptedException {
     Cabling cabling = Cabling.of(tap, Switch.of(INTERFACES, tap.bridge()));
-    List<String> links = new ArrayList<>(List.of("link set dev " + tap.name() + " nomaster"));
+    List<String> links = new ArrayList<>(List.of("link set dev " + tap.name() + " nomaster down"));
     links.addAll(cabling.moving(tap.name()));
-    run(links);
-    if (!cabling.vlans().isEmpty()) {
-      batch("bridge", cabling.vlans());
+    connect(tap, links, cabling.vlans());
+  }
+
+  /** Nothing comes up before it is isolated from the host, and is in its VLAN. */
+  private static void connect(Tap tap, List<String> links, List<String> vlans)
+      throws IOException, InterruptedException {
+    List<String> first = new ArrayList<>();
+    List<String> last = new ArrayList<>();
+    for (String command : links) {
+      (command.endsWith(" up") ? last : first).add(command);
+      Matcher created = CREATION.matcher(command);
+      if (created.matches()) {
+        first.add("link set dev " + created.group(1) + " alias " + Topology.ALIAS);
+      }
+    }
+    run(first);
+    isolate(tap);
+    if (!vlans.isEmpty()) {
+      batch("bridge", vlans);
+    }
+    run(last);
+  }
+
+  private static void isolate(Tap tap) throws IOException {
+    HostIsolation.apply(tap.name());
+    if (tap.tag().isPresent()) {
+      int tag = tap.tag().getAsInt();
+      String bridge = Cabling.vlanBridge(tap.bridge(), tag);
+      if (Files.exists(INTERFACES.resolve(bridge)) && !HostIsolation.hasAddress(bridge)) {
+        HostIsolation.apply(bridge);
+        for (String port : Switch.names(INTERFACES.resolve(bridge).resolve("brif"))) {
+          if (port.endsWith("." + tag) && !HostIsolation.hasAddress(port)) {
+            HostIsolation.apply(port);
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * Restores the connection of a running guest's card. One that somebody has plugged into another
+   * bridge stays there. Call {@link #exclusively}.
+   *
+   * @param before the host's interfaces at the call before
+   * @return whether anything had to be reconnected
+   * @throws IOException if the card stays disconnected
+   */
+  public boolean repair(VmId vmid, Net card, Topology before)
+      throws IOException, InterruptedException {
+    String name = Tap.name(vmid, card.index());
+    String bridge = card.bridge().orElseThrow();
+    if (!Files.exists(INTERFACES.resolve(name))) {
+      return false;
+    }
+    Tap tap =
+        new Tap(
+            name,
+            bridge,
+            new MacAddress(
+                ReadLimit.DEFAULT
+                    .readString(INTERFACES.resolve(name).resolve("address"))
+                    .strip()
+                    .toUpperCase(Locale.ROOT)),
+            OptionalInt.empty(),
+            card.linkDown(),
+            card.tag(),
+            card.trunks(),
+            false,
+            0);
+    isolate(tap); // also for guests that an earlier release has started
+    Path link = INTERFACES.resolve(name).resolve("master");
+    String master = Files.exists(link) ? String.valueOf(link.toRealPath().getFileName()) : "";
+    if (!bridgeExists(bridge)) {
+      if (master.isEmpty()) {
+        throw new IOException(absence(bridge));
+      }
+      return false;
+    }
+    Switch now = Switch.of(INTERFACES, bridge);
+    if (tap.tag().isPresent() && master.equals(Cabling.vlanBridge(bridge, tap.tag().getAsInt()))) {
+      return repairVlanBridge(tap, master, now);
+    }
+    boolean switched = before.link(bridge).isPresent() && before.isAware(bridge) != now.aware();
+    boolean untagged = tap.tag().isPresent() && !now.aware();
+    if (master.isEmpty() || (master.equals(bridge) && (switched || untagged))) {
+      // First, because in the wrong VLAN is worse than in none if the rest is refused.
+      run(List.of("link set dev " + name + " nomaster"));
+      replug(tap);
+      return true;
+    }
+    return false;
+  }
+
+  /**
+   * Deletes the unused VLAN bridges of a bridge that has become VLAN-aware: their uplinks would
+   * take that VLAN's frames away from it.
+   */
+  public void removeObsoleteVlans() throws IOException, InterruptedException {
+    var unused =
+        exclusively(
+            () -> {
+              Topology now = topology();
+              List<String> obsolete = new ArrayList<>();
+              for (String name : now.links().keySet()) {
+                if (now.isOurs(name)
+                    && now.isAware(name.replaceFirst("v[0-9]+$", ""))
+                    && now.ports(name).stream().allMatch(now::isOurs)) {
+                  obsolete.addAll(now.ports(name));
+                  obsolete.add(name);
+                }
+              }
+              run(obsolete.stream().map(name -> "link delete dev " + name).toList());
+              return obsolete;
+            });
+  }
+
+  /** A VLAN bridge follows the uplinks of its bridge, and goes when that becomes VLAN-aware. */
+  private boolean repairVlanBridge(Tap tap, String own, Switch bridge)
+      throws IOException, InterruptedException {
+    Topology now = topology();
+    List<String> uplinks = now.ports(own).stream().filter(port -> !port.startsWith(TAP)).toList();
+    if (!now.isOurs(own) && !uplinks.isEmpty()) {
+      return false; // the administrator's, or an earlier release's that still works
+    }
+    List<String> wanted =
+        bridge.aware()
+            ? List.of()
+            : bridge.uplinks().stream().map(uplink -> uplink + "." + tap.tag().getAsInt()).toList();
+    List<String> stale =
+        uplinks.stream().filter(now::isOurs).filter(port -> !wanted.contains(port)).toList();
+    run(stale.stream().map(port -> "link delete dev " + port).toList());
+    if (bridge.aware()) {
+      replug(tap);
+    } else if (!uplinks.containsAll(wanted)) {
+      connect(tap, Cabling.uplinks(tap, bridge), List.of());
+    } else {
+      return false;
     }
     return true;
   }

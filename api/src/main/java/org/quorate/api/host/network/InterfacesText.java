@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class InterfacesText {
   /** What an installation without the file starts from. */
   static final String NONE = "auto lo\niface lo inet loopback\n";
+
+  private static final String CONDONE = "bridge-ports-condone-regex";
+
+  /** The names of guests' interfaces, as a regular expression of Python. */
+  private static final String TAPS = "^tap[0-9]+i[0-9]+$";
 
   /** Lines that end a stanza by beginning something else. */
   private static final Set<String> HEADS =
@@ -171,6 +177,35 @@ final class InterfacesText {
     }
     out.addAll(lines.subList(end, lines.size()));
     return new InterfacesText(out);
+  }
+
+  /**
+   * With every bridge told to keep guests' interfaces, which ifupdown2 would take out of it because
+   * {@code bridge-ports} does not name them (ifupdown-addons-interfaces(5)).
+   */
+  InterfacesText keepingTaps() {
+    List<String> out = new ArrayList<>(lines);
+    for (int head = lines.size() - 1; head >= 0; head--) {
+      if (!words(lines.get(head)).getFirst().equals("iface")) {
+        continue;
+      }
+      int ports = find(head, "bridge-ports");
+      int condone = find(head, CONDONE);
+      if (condone >= 0 && !lines.get(condone).contains(TAPS)) {
+        out.set(condone, lines.get(condone).stripTrailing() + "|" + TAPS);
+      } else if (condone < 0 && ports >= 0) {
+        out.add(ports + 1, "\t" + CONDONE + " " + TAPS);
+      }
+    }
+    return new InterfacesText(out);
+  }
+
+  /** The first line of a stanza with this option, in either spelling; -1 when there is none. */
+  private int find(int head, String option) {
+    return IntStream.range(head + 1, end(head))
+        .filter(line -> words(lines.get(line)).getFirst().replace('_', '-').equals(option))
+        .findFirst()
+        .orElse(-1);
   }
 
   /** With these lines as the stanza's comment, in the place of those behind its options. */

@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.quorate.clusterfs.difference.Difference;
@@ -79,6 +81,26 @@ public final class NetworkFiles {
 
   void forget() throws IOException {
     Files.deleteIfExists(wanted);
+  }
+
+  /** Applies {@link InterfacesText#keepingTaps} to both files, since either may be loaded. */
+  void keepTaps() throws IOException {
+    for (Path file : List.of(now, wanted)) {
+      if (Files.exists(file)) {
+        FileText old = FileText.of(ReadLimit.DEFAULT.readBytes(file));
+        InterfacesText text = InterfacesText.parse(old.text());
+        String kept = text.keepingTaps().text();
+        if (!kept.equals(text.text())) {
+          Path real = file.toRealPath();
+          Path half = real.resolveSibling("interfaces.taps");
+          Files.copy(
+              real, half, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+          Files.write(
+              half, old.bytes(kept), StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+          Files.move(half, real, StandardCopyOption.ATOMIC_MOVE);
+        }
+      }
+    }
   }
 
   /** Puts the changes in place, and keeps what was there. */

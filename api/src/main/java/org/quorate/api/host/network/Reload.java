@@ -31,6 +31,13 @@ public final class Reload {
   private final HostCommands host;
   private final Supplier<Set<NodeName>> members;
   private final Duration patience;
+  private final Reconnection guests;
+
+  /** Plugs in again those interfaces of running guests that a reload has unplugged. */
+  @FunctionalInterface
+  public interface Reconnection {
+    void run(TaskLog log) throws IOException, InterruptedException;
+  }
 
   /**
    * @param members the nodes that this one sees, itself among them; empty without quorum
@@ -41,7 +48,9 @@ public final class Reload {
       NetworkFiles files,
       HostCommands host,
       Supplier<Set<NodeName>> members,
-      Duration patience) {
+      Duration patience,
+      Reconnection guests) {
+    this.guests = guests;
     this.root = root;
     this.files = files;
     this.host = host;
@@ -65,10 +74,12 @@ public final class Reload {
     var readable =
         host.run(List.of("ifquery", "--all", "--interfaces", files.pending().toString()));
     files.changes(InterfacesView::text).lines().forEach(log::line);
+    files.keepTaps();
     files.replace();
     try {
       log.line("ifreload --all");
       load(log);
+      reconnect(log);
       Set<NodeName> lost = lost(seen);
       if (lost.isEmpty()) {
         files.keep();
@@ -77,8 +88,17 @@ public final class Reload {
       throw new IOException("this node no longer saw " + lost);
     } catch (IOException | InterruptedException failed) {
       back();
+      Whole.run(() -> reconnect(log));
       log.line("the configuration from before is in place again; the changes still wait");
       throw failed;
+    }
+  }
+
+  private void reconnect(TaskLog log) throws InterruptedException {
+    try {
+      guests.run(log);
+    } catch (IOException failed) {
+      log.warn("cannot check the network interfaces of running guests: " + failed.getMessage());
     }
   }
 

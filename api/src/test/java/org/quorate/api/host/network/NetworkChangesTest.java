@@ -53,6 +53,11 @@ class NetworkChangesTest {
       source /etc/network/interfaces.d/*
       """;
 
+  private static final String KEEPING_TAPS =
+      BEFORE.replace(
+          "bridge_ports eno1\n",
+          "bridge_ports eno1\n\tbridge-ports-condone-regex ^tap[0-9]+i[0-9]+$\n");
+
   @TempDir private Path root;
   private final List<String> ran = new ArrayList<>();
   private final List<String> log = new ArrayList<>();
@@ -73,7 +78,7 @@ class NetworkChangesTest {
           return "";
         };
     NetworkFiles files = new NetworkFiles(root);
-    Reload reload = new Reload(root, files, host, () -> members, Duration.ZERO);
+    Reload reload = new Reload(root, files, host, () -> members, Duration.ZERO, lines -> {});
     table =
         new MethodTable(
             List.of(new NetworkMethods(root, files), new NetworkChanges(files, reload)));
@@ -142,6 +147,13 @@ class NetworkChangesTest {
   }
 
   @Test
+  void anExpressionOfTheAdministratorIsExtendedOnce() {
+    String text = "iface br0\n  bridge_ports_condone_regex ^veth\n  bridge-ports none\n";
+    assertThat(InterfacesText.parse(text).keepingTaps().keepingTaps().text())
+        .isEqualTo(text.replace("^veth", "^veth|^tap[0-9]+i[0-9]+$"));
+  }
+
+  @Test
   void whatCannotWorkIsRefused() {
     refused("gateway", "type", "eth", "iface", "eno2", "gateway", "192.0.2.2");
     refused("bridge_ports", "type", "bridge", "iface", "vmbr1", "bridge_ports", "eno1");
@@ -170,7 +182,7 @@ class NetworkChangesTest {
         .last()
         .asString()
         .startsWith("TASK ERROR: this node no longer saw [node1, node2]");
-    assertThat(file).hasContent(BEFORE);
+    assertThat(file).hasContent(KEEPING_TAPS);
     assertThat(file.resolveSibling("interfaces.new")).content().contains("198.51.100.1/24");
 
     call(Verb.PUT, "/vmbr0", "type", "bridge", "cidr", "192.0.2.12/24");
@@ -197,11 +209,11 @@ class NetworkChangesTest {
           return "";
         };
     NetworkFiles files = new NetworkFiles(root);
-    Reload reload = new Reload(root, files, host, () -> ALL, Duration.ZERO);
+    Reload reload = new Reload(root, files, host, () -> ALL, Duration.ZERO, lines -> {});
     table = new MethodTable(List.of(new NetworkChanges(files, reload)));
     call(Verb.PUT, "");
     var unused = Thread.interrupted();
-    assertThat(loaded).containsExactly(BEFORE);
+    assertThat(loaded).containsExactly(KEEPING_TAPS);
   }
 
   @Test
@@ -211,7 +223,7 @@ class NetworkChangesTest {
     members = Set.of();
     HostCommands host = argv -> "";
     NetworkFiles files = new NetworkFiles(root);
-    new Reload(root, files, host, () -> members, Duration.ZERO).resume();
+    new Reload(root, files, host, () -> members, Duration.ZERO, lines -> {}).resume();
     assertThat(file).hasContent(BEFORE);
   }
 }

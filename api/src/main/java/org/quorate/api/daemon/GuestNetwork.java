@@ -1,0 +1,62 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.quorate.guest.GuestCables;
+import org.quorate.guest.Progress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reconnects guests after changes of the host's network that were made by hand. */
+final class GuestNetwork implements Progress {
+  /** How long such a change disconnects a guest; a look costs some reads of sysfs. */
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(GuestNetwork.class);
+
+  private final Consumer<String> clusterLog;
+
+  /** The warnings since a card was last reconnected: each is logged once. */
+  private final Set<String> warned = new HashSet<>();
+
+  GuestNetwork(Consumer<String> clusterLog) {
+    this.clusterLog = clusterLog;
+  }
+
+  /** Watches until the thread is interrupted. */
+  Thread watch(GuestCables cables) {
+    return Thread.ofPlatform().daemon().name("guest-network").start(() -> run(cables));
+  }
+
+  private void run(GuestCables cables) {
+    try {
+      while (true) {
+        Thread.sleep(PERIOD);
+        try {
+          cables.repair(this);
+        } catch (IOException | RuntimeException again) {
+          LOG.debug("cannot check the guests' network", again);
+        }
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void line(String text) {
+    warned.clear();
+    LOG.info("{}", text);
+  }
+
+  @Override
+  public void warn(String text) {
+    if (warned.add(text)) {
+      LOG.error("{}", text);
+      clusterLog.accept(text);
+    }
+  }
+}

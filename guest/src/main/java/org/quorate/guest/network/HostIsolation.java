@@ -1,0 +1,49 @@
+package org.quorate.guest.network;
+
+import java.io.IOException;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the host out of its guests' VLANs. Linux gives every interface that comes up a link-local
+ * IPv6 address, takes router advertisements on it, and answers there for all of its IPv4 addresses
+ * (the kernel's "IP Sysctl").
+ */
+final class HostIsolation {
+  private static final Logger log = LoggerFactory.getLogger(HostIsolation.class);
+  private static final Path NET = Path.of("/proc/sys/net");
+
+  private HostIsolation() {}
+
+  /** Isolates an interface that was created for guests; call before it comes up. */
+  static void apply(String name) {
+    set(NET.resolve("ipv6/conf").resolve(name).resolve("disable_ipv6"), "1");
+    set(NET.resolve("ipv4/conf").resolve(name).resolve("arp_ignore"), "8");
+    // On an interface without an address, any reverse path filter drops all that is for the host.
+    set(NET.resolve("ipv4/conf").resolve(name).resolve("rp_filter"), "1");
+  }
+
+  /**
+   * Whether the host has an address of its own on the interface. An administrator may have defined
+   * {@code vmbr0v5} to reach the host in that VLAN.
+   */
+  static boolean hasAddress(String name) throws IOException {
+    NetworkInterface link = NetworkInterface.getByName(name);
+    return link != null && link.inetAddresses().anyMatch(address -> !address.isLinkLocalAddress());
+  }
+
+  private static void set(Path setting, String value) {
+    try {
+      Files.writeString(setting, value, StandardOpenOption.WRITE);
+    } catch (NoSuchFileException noSuchProtocol) {
+      log.debug("{} does not exist", setting);
+    } catch (IOException readOnly) { // as in a container
+      log.warn("cannot set {}, so guests may reach the host: {}", setting, readOnly.getMessage());
+    }
+  }
+}
