@@ -125,17 +125,9 @@ final class BootRounds {
         return false;
       }
     } catch (IOException | RuntimeException failed) {
-      giveUp(vmid, failed);
-      return false;
-    }
-  }
-
-  private void giveUp(VmId vmid, Exception failed) {
-    log.warn("VM " + vmid + ": " + failed.getMessage());
-    try {
+      log.warn("VM " + vmid + ": " + failed.getMessage());
       queue.settle(vmid);
-    } catch (IOException unwritable) {
-      log.warn("VM " + vmid + " stays queued: " + unwritable.getMessage());
+      return false;
     }
   }
 

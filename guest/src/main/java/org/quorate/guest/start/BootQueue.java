@@ -11,6 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The guests that are still to be started after the host's boot, and why they wait. One file for
@@ -19,6 +21,7 @@ import org.quorate.model.io.ReadLimit;
  * {@code onboot} for good.
  */
 public final class BootQueue {
+  private static final Logger log = LoggerFactory.getLogger(BootQueue.class);
   private static final String REPORTED = ".reported";
 
   /** Makes a look at a file and its change one step. */
@@ -30,7 +33,7 @@ public final class BootQueue {
    * @param run normally {@code /run/qemu-server}
    */
   public BootQueue(Path run) {
-    directory = run.resolve("onboot");
+    directory = run.resolveSibling("quorate").resolve("onboot");
   }
 
   private Path file(VmId vmid) {
@@ -49,11 +52,18 @@ public final class BootQueue {
     }
   }
 
-  /** The guest is no longer to be started for this boot. It needs no free space in /run. */
-  public void settle(VmId vmid) throws IOException {
+  /**
+   * The guest is no longer to be started for this boot. It needs no free space in /run, and a
+   * failure is only logged: it must not keep a guest from being stopped.
+   */
+  public void settle(VmId vmid) {
     synchronized (FILES) {
-      Files.createDirectories(directory);
-      Files.write(file(vmid), new byte[0]);
+      try {
+        Files.createDirectories(directory);
+        Files.write(file(vmid), new byte[0]);
+      } catch (IOException failed) {
+        log.warn("VM {}: cannot cancel its start after the boot: {}", vmid, failed.getMessage());
+      }
     }
   }
 
