@@ -1,11 +1,13 @@
 package org.quorate.guest.network;
 
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +19,8 @@ import org.slf4j.LoggerFactory;
 final class HostIsolation {
   private static final Logger log = LoggerFactory.getLogger(HostIsolation.class);
   private static final Path NET = Path.of("/proc/sys/net");
+
+  private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
 
   private HostIsolation() {}
 
@@ -34,7 +38,13 @@ final class HostIsolation {
    */
   static boolean hasAddress(String name) throws IOException {
     NetworkInterface link = NetworkInterface.getByName(name);
-    return link != null && link.inetAddresses().anyMatch(address -> !address.isLinkLocalAddress());
+    if (link != null && link.inetAddresses().anyMatch(Inet4Address.class::isInstance)) {
+      return true;
+    }
+    // Not from the JDK, which shows no IPv6 address if there was none when it started.
+    return Files.exists(IPV6_ADDRESSES)
+        && ReadLimit.DEFAULT.readLines(IPV6_ADDRESSES).stream()
+            .anyMatch(line -> line.endsWith(" " + name) && !line.startsWith("fe80"));
   }
 
   private static void set(Path setting, String value) {

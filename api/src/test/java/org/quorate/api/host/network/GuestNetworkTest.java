@@ -54,6 +54,10 @@ class GuestNetworkTest {
   private static final VmId VM = new VmId(100);
   private static final String AWARE = "\tbridge-vlan-aware yes\n\tbridge-vids 2-100\n";
 
+  /** Without an uplink, which any kernel with bridges can do. */
+  private static final String INTERNAL =
+      "auto lo\niface lo inet loopback\n\nauto vmbr0\niface vmbr0 inet manual\n\tbridge-ports none\n";
+
   /** Bonds, because only they and network cards count as uplinks; no frame leaves the machine. */
   private static final String PLAIN =
       """
@@ -95,7 +99,7 @@ class GuestNetworkTest {
         new Guests(
             GuestSettings.of(NODE, dir.resolve("pve"), dir.resolve("run")),
             new Storages(dir.resolve("pve/storage.cfg"), NODE));
-    Files.writeString(FILE, PLAIN);
+    Files.writeString(FILE, INTERNAL);
     run("ifreload", "-a");
   }
 
@@ -161,9 +165,12 @@ class GuestNetworkTest {
       assertThat(run("bridge", "vlan", "show", "dev", "tap100i0")).contains("4094");
       assertThat(NET.resolve(uplink + ".50")).doesNotExist();
     } else {
-      assertThat(master(uplink + ".50")).isEqualTo("vmbr0v50");
+
       assertThat(run("ip", "-6", "address", "show", "dev", "vmbr0v50")).isEmpty();
-      assertThat(run("ip", "-6", "address", "show", "dev", uplink + ".50")).isEmpty();
+      if (!uplink.isEmpty()) {
+        assertThat(master(uplink + ".50")).isEqualTo("vmbr0v50");
+        assertThat(run("ip", "-6", "address", "show", "dev", uplink + ".50")).isEmpty();
+      }
     }
     assertThat(run("ip", "-6", "address", "show", "dev", "tap100i0")).isEmpty();
   }
@@ -171,31 +178,40 @@ class GuestNetworkTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void everyWayToReloadLeavesTheGuestConnected(boolean aware) throws Exception {
-    String text = aware ? PLAIN + AWARE : PLAIN;
+    reloadInEveryWay(aware ? PLAIN + AWARE : PLAIN, aware, "bond0");
+  }
+
+  @Test
+  void soItDoesOnABridgeWithoutAnUplink() throws Exception {
+    reloadInEveryWay(INTERNAL, false, "");
+  }
+
+  private void reloadInEveryWay(String text, boolean aware, String uplink) throws Exception {
     Files.writeString(FILE, text);
     run("ifreload", "-a");
     startGuest();
-    assertConnected(aware, "bond0");
+    assertConnected(aware, uplink);
 
     run("ifreload", "-a"); // by hand, of a file that was never applied through the API
     assertThat(master("tap100i0")).isEqualTo("unplugged");
     repair();
-    assertConnected(aware, "bond0");
+    assertConnected(aware, uplink);
 
     log.clear();
     apply(text);
     run("ifreload", "-a");
-    assertConnected(aware, "bond0");
+    assertConnected(aware, uplink);
     assertThat(log).noneMatch(line -> line.contains("again")); // it was never unplugged
 
     run("ifdown", "-a"); // as 'systemctl restart networking'
     run("ifup", "-a");
     repair();
-    assertConnected(aware, "bond0");
+    assertConnected(aware, uplink);
   }
 
   @Test
   void theGuestFollowsANewUplinkAndStaysInItsVlanWhenTheBridgeChangesItsKind() throws Exception {
+    apply(PLAIN);
     startGuest();
     String moved = PLAIN.replace("bridge-ports bond0", "bridge-ports bond1");
     apply(moved);
