@@ -403,6 +403,23 @@ class NodeGuestsTest {
   }
 
   @Test
+  void aHostWithoutItsHaDaemonShutsDownHaGuestsTooAndReportsAForcedStop() throws Exception {
+    create(100, "startup", "down=0");
+    call("startall", Map.of("force", "1"));
+    managed.add(ServiceId.parse("vm:100"));
+    HaAbsence absence =
+        new HaAbsence(argv -> argv.contains("is-active") ? "failed\n" : "stopping\n");
+    table =
+        new MethodTable(
+            List.of(new BulkMethods(new NodeGuests(guests, new Ha(), () -> "", absence))));
+
+    call("stopall", Map.of());
+    assertThat(running()).isEmpty();
+    assertThat(asked).isEmpty();
+    assertThat(log).contains("WARN: VM 100 did not shut down within 0 s: ended by force");
+  }
+
+  @Test
   void namedGuestsOfHaAreAskedOfHa() throws Exception {
     create(100);
     create(101);
