@@ -38,6 +38,7 @@ class NodeShutdownTest {
   @TempDir Path directory;
   private FakeCluster cluster;
   private HaFiles files;
+  private final Object power = new Object();
   private final CompletableFuture<Void> guestIsDown = new CompletableFuture<>();
   private final CompletableFuture<Void> buttonPressed = new CompletableFuture<>();
 
@@ -53,7 +54,7 @@ class NodeShutdownTest {
               () -> {
                 boolean closed =
                     daemon.shutDownNode(new ShutdownRequest(Kind.POWER_OFF_NODE, policy), this);
-                synchronized (cluster) {
+                synchronized (power) {
                   if (cluster.watchdogs.contains(id) || cluster.running.containsValue(id)) {
                     cluster.violations.add("node" + id + " went off with a guest or watchdog");
                   }
@@ -185,7 +186,7 @@ class NodeShutdownTest {
   void aNodeThatLosesQuorumGoesOffWhenItsGuestIsGone() throws Exception {
     PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
     until("the guest shuts down", buttonPressed::isDone);
-    synchronized (cluster) {
+    synchronized (power) {
       cluster.cutPower(1);
       cluster.cutPower(3);
     }
