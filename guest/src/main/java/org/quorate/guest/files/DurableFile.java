@@ -2,8 +2,10 @@ package org.quorate.guest.files;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,6 +30,13 @@ public final class DurableFile {
         out.write(bytes);
       }
       out.force(true);
+    } catch (FileSystemException | ClosedByInterruptException named) {
+      throw named;
+    } catch (IOException failed) { // a failed write(2) names no file
+      throw new IOException(
+          "cannot write '%s': %s. Check that its file system has free space"
+              .formatted(fresh, failed.getMessage()),
+          failed);
     }
     Files.move(
         fresh,
