@@ -26,6 +26,7 @@ import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
@@ -131,6 +132,50 @@ final class GuestStart {
               + " goes on from its saved memory and keeps its machine and CPU: start it without"
               + " these options, or give its memory up with 'qm unlock'");
     }
+    Prepared prepared;
+    boolean hookRan = false;
+    try {
+      prepared = prepare(vmid, current, asleep, once, progress);
+    } catch (IOException | Refused | InvalidInput lacking) {
+      if (current.get("hookscript").isEmpty()) {
+        throw lacking;
+      }
+      // The script may be what mounts the storage, or creates the bridge or the device.
+      progress.line("running the hook script first: " + lacking.getMessage());
+      preStart(vmid, current, progress);
+      hookRan = true;
+      prepared = prepare(vmid, current, asleep, once, progress);
+    }
+    Optional<SavedState> state = prepared.state();
+    Optional<Hardware> hardware = state.map(SavedState::hardware);
+    if (!current.text().equals(config.text())) {
+      new GuestDisks(at).drop(vmid, current, freed, progress);
+    }
+    if (asleep.isEmpty()) {
+      seeds.write(vmid, current);
+    }
+    if (!hookRan) {
+      preStart(vmid, current, progress);
+    }
+    QemuProcess process =
+        started(vmid, prepared.run(), prepared.launch(), hardware, recovered, permitted, progress);
+    if (asleep.isPresent()) {
+      current = woken(vmid, asleep.get(), state.orElseThrow(), progress);
+    }
+    seeds.note(vmid, current);
+    new Hook(at.storages()).tell(vmid, current, Hook.Turn.POST_START, progress);
+    return process;
+  }
+
+  /**
+   * @param run the configuration without the CD images that are missing
+   */
+  private record Prepared(VmConfig run, Optional<SavedState> state, Launch launch) {}
+
+  /** Activates the volumes and checks that the host has all that the guest needs. */
+  private Prepared prepare(
+      VmId vmid, VmConfig current, Optional<VolumeId> asleep, OnceOnly once, Progress progress)
+      throws IOException, InterruptedException {
     CloudInit.allocateMissing(at.storages(), vmid, current);
     Optional<SavedState> state = asleep.isPresent() ? saved(asleep.get()) : Optional.empty();
     Optional<Hardware> hardware = state.map(SavedState::hardware);
@@ -141,12 +186,11 @@ final class GuestStart {
     new DisksInUse(at).of(vmid, current).forEach(shared -> progress.line("WARN: " + shared));
     Launches.requireBridges(launch.taps(), at.taps());
     HostParts.require(launch.needs());
-    if (!current.text().equals(config.text())) {
-      new GuestDisks(at).drop(vmid, current, freed, progress);
-    }
-    if (asleep.isEmpty()) {
-      seeds.write(vmid, current);
-    }
+    return new Prepared(run, state, launch);
+  }
+
+  private void preStart(VmId vmid, VmConfig current, Progress progress)
+      throws IOException, InterruptedException {
     at.postStops().tell(at, vmid, progress);
     Hook hook = new Hook(at.storages());
     try {
@@ -154,13 +198,6 @@ final class GuestStart {
     } catch (IOException no) {
       throw new Refused("VM " + vmid + " is not started: " + no.getMessage());
     }
-    QemuProcess process = started(vmid, run, launch, hardware, recovered, permitted, progress);
-    if (asleep.isPresent()) {
-      current = woken(vmid, asleep.get(), state.orElseThrow(), progress);
-    }
-    seeds.note(vmid, current);
-    hook.tell(vmid, current, Hook.Turn.POST_START, progress);
-    return process;
   }
 
   private Optional<SavedState> saved(VolumeId volume) throws IOException, InterruptedException {

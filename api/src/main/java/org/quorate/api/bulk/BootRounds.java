@@ -35,6 +35,9 @@ final class BootRounds {
 
   private static final Duration RETRY = Duration.ofSeconds(2);
 
+  /** A hook script may provide what is missing, so its guest is tried this often all the same. */
+  private static final Duration HOOK_RETRY = Duration.ofMinutes(1);
+
   private final NodeGuests node;
   private final Guests guests;
   private final BootQueue queue;
@@ -47,6 +50,9 @@ final class BootRounds {
 
   /** What the task log last said of each guest. */
   private final Map<VmId, String> logged = new ConcurrentHashMap<>();
+
+  /** When the start of each guest was last attempted. */
+  private final Map<VmId, Long> triedNanos = new ConcurrentHashMap<>();
 
   BootRounds(NodeGuests node, Duration hold, TaskLog log, Consumer<String> clusterLog) {
     this.node = node;
@@ -115,7 +121,11 @@ final class BootRounds {
   private boolean turn(VmId vmid, SortedMap<VmId, Startup> due) throws InterruptedException {
     try {
       try {
-        return !isBlocked(vmid) && !isHeldBack(vmid, due) && start(vmid);
+        if ((!isHookDue(vmid) && isBlocked(vmid)) || isHeldBack(vmid, due)) {
+          return false;
+        }
+        triedNanos.put(vmid, System.nanoTime());
+        return start(vmid);
       } catch (IOException | RuntimeException failed) {
         if (!guests.isQuorate()) {
           blocked.put(vmid, List.of());
@@ -129,6 +139,12 @@ final class BootRounds {
       queue.settle(vmid);
       return false;
     }
+  }
+
+  private boolean isHookDue(VmId vmid) throws IOException {
+    Long last = triedNanos.get(vmid);
+    return guests.config(vmid).get("hookscript").isPresent()
+        && (last == null || System.nanoTime() - last >= HOOK_RETRY.toNanos());
   }
 
   private boolean isBlocked(VmId vmid) throws IOException, InterruptedException {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -315,6 +316,27 @@ class NodeGuestsTest {
             "VM 102: started")
         .noneMatch(line -> line.contains("WARN"));
     assertThat(clusterLog).hasSize(2).allMatch(line -> line.contains("storage 'nas'"));
+  }
+
+  @Test
+  void aHookScriptThatProvidesTheStorageIsRunOnce() throws Exception {
+    onLateStorage(100);
+    Path script = Files.createDirectories(dir.resolve("own/snippets")).resolve("hook");
+    Files.writeString(
+        script, "#!/bin/sh\n[ $2 != pre-start ] || mv %s/away %s/nas\n".formatted(dir, dir));
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "\ndir: own\n\tpath " + dir.resolve("own") + "\n\tcontent snippets\n",
+        StandardOpenOption.APPEND);
+    guests.set(
+        new VmId(100),
+        ConfigChange.set(Map.of("hookscript", "own:snippets/hook")),
+        Progress.SILENT);
+    forgetLocks();
+    boot();
+    await().atMost(LIMIT).until(() -> log.contains("startall ended"));
+    assertThat(running()).containsExactly(100);
   }
 
   @Test
