@@ -190,6 +190,13 @@ test('how far a task is, from its log', () => {
   assert.equal(progress('0.0 B of 0.0 B'), undefined);
 });
 
+test('a guest that HA cannot start needs attention, with the reason', () => {
+  const down = { type: 'down', node: 'node2', sid: 'vm:370', state: 'waiting', status: "vm:370 (node2, cannot start yet: storage 'nas' is offline)" };
+  const [notice] = attention({ status: cluster(1, 1, 1, 1), ha: [down] });
+  assert.equal(notice.title, 'HA cannot run vm:370 now');
+  assert.match(notice.text, /storage 'nas' is offline/);
+});
+
 test('a lying fence device needs attention before one that only failed its check', () => {
   const row = (node: string, state: string) => ({ type: 'fence-device', node, state, status: '', warning: `it is ${state}` });
   const notices = attention({ status: cluster(1, 1, 1, 1), ha: [row('node1', 'verified'), row('node2', 'lying')] });

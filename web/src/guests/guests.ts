@@ -93,6 +93,8 @@ const HA_WORDS: Record<string, () => string> = {
   fence: () => t('waits for proof that its node is off'),
   recovery: () => t('looks for a node'),
   freeze: () => t('frozen'),
+  waiting: () => t('waiting'),
+  paused: () => t('paused'),
   migrate: () => t('moves'),
   relocate: () => t('moves'),
   request_stop: () => t('is being stopped'),

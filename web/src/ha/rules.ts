@@ -46,6 +46,12 @@ export function stateWord(state: string): string {
       return t('disabled');
     case 'error':
       return t('error');
+    case 'waiting':
+      return t('waiting');
+    case 'paused':
+      return t('paused');
+    case 'unknown':
+      return t('unknown');
     default:
       return state;
   }

@@ -140,6 +140,9 @@ function haNotice(row: HaRow, known: Known): Notice[] {
       return row.state === 'error' || row.state === 'fence' || row.state === 'recovery'
         ? [{ title: t('HA cannot run {guest} now', { guest }), text: t('Its state is {state}; its page says why, and what comes next.', { state: row.state }), bad: row.state === 'error', href: `#/guest/${id}` }]
         : [];
+    case 'down':
+      // The rows of the service and of the ledger tell of a lost node.
+      return row.state === 'recovery' || row.state === 'unknown' ? [] : [{ title: t('HA cannot run {guest} now', { guest }), text: `${row.status}.`, bad: row.state !== 'starting', href: `#/guest/${id}` }];
     case 'fence-device':
       return [
         {

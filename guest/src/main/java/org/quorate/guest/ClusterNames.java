@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.quorate.guest.config.CpuModels;
-import org.quorate.guest.config.MappingFile;
 import org.quorate.guest.config.Mappings;
 import org.quorate.guest.process.PciLending;
 import org.quorate.guest.process.QemuProcess;
@@ -15,6 +14,7 @@ import org.quorate.guest.qemu.PciPart;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.MappingFile;
 import org.quorate.model.io.ReadLimit;
 
 /** What the names that guests' options may use mean on a node. */

@@ -57,7 +57,12 @@ class UnresponsiveStoryTest {
     stage.service("vm:102", "node3", RequestedState.STARTED);
     stage.rounds(40);
     assertThat(stage.runs("vm:101", "node1")).isTrue();
+    stage.at("node3").up = false;
+    stage.rounds(20);
     assertThat(stage.record("vm:102").node()).isEqualTo(node("node3"));
+    stage.provenOff.add(node("node3"));
+    stage.rounds(2);
+    assertThat(stage.record("vm:102").node()).isNotEqualTo(node("node3"));
   }
 
   @Test

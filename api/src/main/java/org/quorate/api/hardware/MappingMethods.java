@@ -24,11 +24,11 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.removal.RemovedObjects;
 import org.quorate.api.reserve.FileReserve;
-import org.quorate.guest.config.MappingFile;
-import org.quorate.guest.config.MappingFile.Entry;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.MappingFile;
+import org.quorate.model.config.MappingFile.Entry;
 import org.quorate.model.config.PropertyString;
 
 /**

@@ -139,7 +139,7 @@ public final class Resources {
       }
     }
     if (haState != null) {
-      out.put("hastate", haState);
+      out.put("hastate", haState.equals("started") ? startedOrNot(out) : haState);
     }
     if (pool != null) {
       out.put("pool", pool);
@@ -197,6 +197,18 @@ public final class Resources {
   /** A node that is not in the membership is not there, whatever it last published. */
   static boolean isOnline(ClusterInfo info, ClusterNode node) {
     return node.member() || node.name().equals(info.node());
+  }
+
+  /** The HA manager's record says {@code started} also of a guest that is only meant to run. */
+  private static String startedOrNot(Map<String, Object> row) {
+    return switch (String.valueOf(row.get("status"))) {
+      case "running" ->
+          row.getOrDefault(GuestState.QMP_STATUS, "running").equals("running")
+              ? "started"
+              : "paused";
+      case "stopped" -> "waiting";
+      default -> "unknown";
+    };
   }
 
   private Set<NodeName> online() {

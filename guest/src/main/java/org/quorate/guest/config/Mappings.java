@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.MappingFile;
 import org.quorate.model.config.PropertyString;
 
 /**

@@ -111,13 +111,13 @@ final class NodeTable {
 
   /**
    * Whether the service counts as lost with its node: proven off, switched off in order, or away
-   * for {@link #FENCE_DELAY_MS} by this node's own watch and not unguarded. A member that is
-   * unresponsive loses only the services that its lease covered.
+   * for {@link #FENCE_DELAY_MS} by this node's own watch and not unguarded. A node that is
+   * unresponsive loses only the services that its lease covered, unless it is proven off.
    */
   boolean isLost(ServiceRecord service) {
     NodeName node = service.node();
-    if (round.isUnresponsive(node) && (round.isMember(node) || round.isGuarded(service))) {
-      return round.isGuarded(service);
+    if (round.isUnresponsive(node)) {
+      return round.isGuarded(service) || round.isProvenOff(node);
     }
     return !round.isOnline(node)
         && (round.isProvenOff(node)

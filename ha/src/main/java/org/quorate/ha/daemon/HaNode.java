@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
@@ -56,6 +57,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds healthRounds;
   private final Rounds storageRounds;
   private final Rounds startRounds;
+  private final Rounds haltedRounds;
   private final Rounds watchRounds;
   private final Rounds agentLease;
   private final Rounds managerLease;
@@ -130,6 +132,17 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             settings.period(),
             new StorageRounds(node, storages, lrm::lastRound, remedies, this::wakeLrm));
     this.watchRounds = new Rounds("nodes", settings.period(), crm.watched());
+    this.haltedRounds =
+        new Rounds(
+            "halted",
+            settings.period(),
+            new HaltedRounds(
+                self,
+                cluster,
+                guests,
+                () -> lrm.lastRound().map(last -> last.reading().runningGuests()).orElse(Set.of()),
+                remedies,
+                this::wakeLrm));
     this.startRounds = new Rounds("starts", settings.period(), lrm.starts());
     this.agentLease = lease("lrm-lease", Holder.LRM, LockName.agent(self), this::wakeLrm);
     this.managerLease = lease("crm-lease", Holder.CRM, LockName.MANAGER, this::wakeCrm);
@@ -223,6 +236,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
         healthRounds,
         storageRounds,
         startRounds,
+        haltedRounds,
         watchRounds,
         agentLease,
         managerLease);

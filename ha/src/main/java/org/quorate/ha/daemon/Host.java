@@ -11,6 +11,7 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.pmxcfs.PmxcfsClient;
 import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.ha.LockName;
+import org.quorate.ha.files.DirectMoves;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.ProfileFiles;
@@ -93,7 +94,8 @@ interface Host {
           self,
           settings.etcPve().resolve("nodes"),
           settings.run().resolve("ha-tasks"),
-          failures);
+          failures,
+          new DirectMoves(files(tree), self)::move);
     }
 
     @Override

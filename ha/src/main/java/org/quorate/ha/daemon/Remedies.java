@@ -12,6 +12,7 @@ import org.quorate.model.ServiceId;
 final class Remedies {
   /** Who watches; of two remedies for one guest the later one in this order counts. */
   enum Watch {
+    HALTED,
     HEALTH,
     STORAGES
   }

@@ -14,7 +14,7 @@ import org.quorate.model.ServiceId;
  * waits. The status and the explanation both use it, so that neither says {@code started} of it.
  *
  * @param state in place of the record's: {@code waiting}, {@code starting}, {@code paused}, {@code
- *     unknown}, or {@code recovery}
+ *     unknown}; or the record's own
  * @param why a phrase whose subject is the guest
  */
 public record Downtime(String state, String why) {
@@ -42,6 +42,17 @@ public record Downtime(String state, String why) {
     }
     if (record.state() == ServiceState.RECOVERY && !observed.online()) {
       return starts.pin(sid).map(pin -> new Downtime("recovery", "waits for " + node + ": " + pin));
+    }
+    if (record.state() == ServiceState.FREEZE
+        && observed.online()
+        && observed.lrmSilent()
+        && !observed.running().orElse(true)) {
+      return Optional.of(
+          new Downtime(
+              "freeze",
+              "does not run: it waits for the HA manager of "
+                  + node
+                  + ", which does not respond; see 'journalctl -u quorate-ha' there"));
     }
     if (record.state() != ServiceState.STARTED) {
       return Optional.empty();

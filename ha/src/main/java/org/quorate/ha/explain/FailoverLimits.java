@@ -25,7 +25,8 @@ public final class FailoverLimits {
     Optional<String> pin = situation.placement().starts().pin(sid);
     if (pin.isPresent()) {
       return Optional.of(
-          pin.get() + "; use shared storage, replication ('pvesr') or a device mapping");
+          pin.get()
+              + "; use shared storage, replication ('pvesr') or a mapping that other nodes have");
     }
     List<String> refusals = new ArrayList<>();
     for (NodeName node : situation.members().keySet()) {

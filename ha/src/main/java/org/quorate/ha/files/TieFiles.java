@@ -1,7 +1,9 @@
 package org.quorate.ha.files;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,6 +11,7 @@ import java.util.function.Predicate;
 import org.quorate.ha.placement.HostTies;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.GuestTies;
+import org.quorate.ha.situation.MappingTies;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.situation.StorageText;
 import org.quorate.ha.status.ServiceConfig;
@@ -42,7 +45,9 @@ public final class TieFiles {
 
   /** A file changed; any file, if the path is empty. From any thread. */
   public void changed(String path) {
-    if (path.isEmpty() || path.startsWith("nodes/") && path.endsWith(".conf")) {
+    if (path.isEmpty() || path.startsWith(MappingTies.DIRECTORY)) {
+      changed.add("");
+    } else if (path.startsWith("nodes/") && path.endsWith(".conf")) {
       changed.add(path);
     }
   }
@@ -84,9 +89,13 @@ public final class TieFiles {
       if (ties == null) {
         boolean replicated =
             !texts.jobs().isBlank() && !lookup.jobs(VmId.parse(sid.name())).isEmpty();
-        ties =
-            GuestTies.of(
-                GuestText.parse(sid.type(), text(path), home, false), storages, replicated);
+        String text = text(path);
+        List<HostTies.Tie> all =
+            new ArrayList<>(
+                GuestTies.of(GuestText.parse(sid.type(), text, home, false), storages, replicated)
+                    .ties());
+        all.addAll(MappingTies.of(text, files.tree()::read));
+        ties = new HostTies(home, all);
         answers.put(path, ties);
       }
       if (!ties.ties().isEmpty()) {

@@ -13,10 +13,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.files.PublishedGuests;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.Upid;
+import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,9 @@ public final class ApiGuests implements Guests {
   /** QEMU's states from which a guest goes on. */
   private static final Set<String> PAUSED = Set.of("paused", "io-error");
 
+  /** Between two starts of a guest with a hook script that has an obstacle. */
+  private static final Duration HOOK_PAUSE = Duration.ofSeconds(60);
+
   private static final String START = "/status/start";
   private static final String STOP = "/status/stop";
   private static final String SHUTDOWN = "/status/shutdown";
@@ -57,6 +63,12 @@ public final class ApiGuests implements Guests {
 
   /** How long quorate-api gives each guest's start, as of its last check: large ones take long. */
   private final Map<ServiceId, Duration> startLimits = new ConcurrentHashMap<>();
+
+  /** When each guest's last start ended. */
+  private final Map<ServiceId, Long> startedNs = new ConcurrentHashMap<>();
+
+  /** Moves a stopped guest without quorate-api; false when that is not possible. */
+  private final BiPredicate<ServiceId, NodeName> directMove;
 
   /** Hears why work on a guest failed. */
   @FunctionalInterface
@@ -76,6 +88,19 @@ public final class ApiGuests implements Guests {
    */
   public ApiGuests(
       LocalApi api, Path run, NodeName self, Path nodes, Path tasks, Failures failures) {
+    this(api, run, self, nodes, tasks, failures, (sid, target) -> false);
+  }
+
+  /** The same, where a stopped guest can leave while quorate-api is down. */
+  public ApiGuests(
+      LocalApi api,
+      Path run,
+      NodeName self,
+      Path nodes,
+      Path tasks,
+      Failures failures,
+      BiPredicate<ServiceId, NodeName> directMove) {
+    this.directMove = directMove;
     this.nodes = nodes;
     this.configs = nodes.resolve(self.value()).resolve("qemu-server");
     this.failures = failures;
@@ -113,17 +138,37 @@ public final class ApiGuests implements Guests {
     startLimits.put(sid, Duration.ofSeconds(check.path("timeout").asLong(0)));
     List<String> texts = new ArrayList<>();
     check.path("obstacles").forEach(obstacle -> texts.add(obstacle.path("text").asString("")));
-    return texts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", texts));
+    return texts.isEmpty() || isHookDue(sid)
+        ? Optional.empty()
+        : Optional.of(String.join("; ", texts));
+  }
+
+  /** A hook script may mount or create what is missing, and only a start runs it. */
+  private boolean isHookDue(ServiceId sid) {
+    Long last = startedNs.get(sid);
+    return (last == null || System.nanoTime() - last >= HOOK_PAUSE.toNanos())
+        && GuestConfig.parse(config(sid)).get("hookscript").isPresent();
   }
 
   @Override
   public boolean isPaused(ServiceId sid) {
+    return PAUSED.contains(qmpStatus(sid));
+  }
+
+  @Override
+  public Optional<String> haltedState(ServiceId sid) {
+    return Optional.of(qmpStatus(sid)).filter(PublishedGuests.HALTED::contains);
+  }
+
+  /** Empty when it is not known. */
+  private String qmpStatus(ServiceId sid) {
     try {
-      JsonNode status = api.call("GET", node + "/qemu/" + sid.name() + "/status/current", Map.of());
-      return PAUSED.contains(status.path("qmpstatus").asString(""));
+      return api.call("GET", node + "/qemu/" + sid.name() + "/status/current", Map.of())
+          .path("qmpstatus")
+          .asString("");
     } catch (IOException unknown) {
-      LOG.debug("{}: not known whether it is paused: {}", sid, unknown.getMessage());
-      return false;
+      LOG.debug("{}: its state is not known: {}", sid, unknown.getMessage());
+      return "";
     }
   }
 
@@ -139,6 +184,7 @@ public final class ApiGuests implements Guests {
     if (earlier.isEmpty() || !processes.runs(sid)) {
       var unused = task(sid, START, proven ? Map.of("recovered", "1") : Map.of(), limit);
     }
+    startedNs.put(sid, System.nanoTime());
     return processes.runs(sid);
   }
 
@@ -155,6 +201,15 @@ public final class ApiGuests implements Guests {
       var unused = task(sid, action, parameters, limit);
     }
     return !processes.runs(sid);
+  }
+
+  private boolean isApiDown() {
+    try {
+      var unused = api.call("GET", "/version", Map.of());
+      return false;
+    } catch (IOException failed) {
+      return failed instanceof LocalApi.Absent;
+    }
   }
 
   /** The guest's configuration; empty if it cannot be read. */
@@ -175,6 +230,12 @@ public final class ApiGuests implements Guests {
     if (live && processes.runs(sid)) {
       Map<String, String> online = Map.of("target", target.value(), "online", "1");
       return task(sid, MIGRATE, online, MOVE_MAX) || arrived(sid, target);
+    }
+    if (!processes.runs(sid)
+        && !processes.arrives(sid)
+        && isApiDown()
+        && directMove.test(sid, target)) {
+      return true;
     }
     Map<String, String> there = Map.of("target", target.value());
     return (!processes.runs(sid) || stop(sid, null)) && task(sid, MIGRATE, there, MOVE_MAX);

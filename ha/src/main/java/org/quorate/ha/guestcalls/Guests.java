@@ -36,6 +36,11 @@ public interface Guests {
     return false;
   }
 
+  /** QEMU's state if the guest has a process and can never go on, as after a panic. */
+  default Optional<String> haltedState(ServiceId sid) {
+    return Optional.empty();
+  }
+
   /** Starts the guest; true = it runs. */
   boolean start(ServiceId sid);
 

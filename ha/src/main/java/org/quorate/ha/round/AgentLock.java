@@ -29,7 +29,8 @@ public final class AgentLock {
   /**
    * The lock is held and the watchdog could not be armed or shown the refresh.
    *
-   * @param inherited an earlier process left the watchdog armed for this LRM: its guests may run
+   * @param inherited the watchdog is still armed for this LRM, also by an earlier process: guests
+   *     may run
    * @param nowMs on a monotonic clock
    * @return whether the lock is given back, because nothing here relies on it
    */
@@ -39,6 +40,6 @@ public final class AgentLock {
   }
 
   private static boolean waits(LrmState state) {
-    return state == LrmState.WAIT_FOR_AGENT_LOCK;
+    return state == LrmState.WAIT_FOR_AGENT_LOCK || state == LrmState.LOST_AGENT_LOCK;
   }
 }

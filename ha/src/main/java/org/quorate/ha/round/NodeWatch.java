@@ -2,6 +2,7 @@ package org.quorate.ha.round;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,15 +60,27 @@ public final class NodeWatch {
   /**
    * The time in which a lock was not refreshed.
    *
-   * @param held null = its owner does not hold it
+   * @param held null = its owner does not hold it * @param provenSinceMs the later of its beginning
+   *     and the last change of the view
    * @param refreshed it began with a refresh, not with this node's first look
    */
-  private record Silence(@Nullable HeldLock held, long sinceMs, boolean refreshed) {}
+  private record Silence(
+      @Nullable HeldLock held, long sinceMs, long provenSinceMs, boolean refreshed) {
+    Silence(@Nullable HeldLock held, long sinceMs, boolean refreshed) {
+      this(held, sinceMs, sinceMs, refreshed);
+    }
+  }
 
   private final Map<NodeName, Long> absentSinceMs = new HashMap<>();
 
-  /** Of the manager lock and the members' agent locks; emptied when the view changes. */
+  /** Of the manager lock and the members' agent locks. */
   private final Map<LockName, Silence> silences = new HashMap<>();
+
+  /**
+   * Members whose LRM was seen in a mode that does not end. One that says it ends and is not among
+   * them says so from before its boot.
+   */
+  private final Set<NodeName> seenWorking = new HashSet<>();
 
   private long view;
 
@@ -75,13 +88,15 @@ public final class NodeWatch {
   public void interrupt() {
     absentSinceMs.clear();
     silences.clear();
+    seenWorking.clear();
   }
 
   /** Call only with quorum and current files. */
   public Verdict observe(Reading now) {
     if (now.view() != view) {
       view = now.view();
-      silences.clear();
+      silences.replaceAll(
+          (lock, old) -> new Silence(old.held(), old.sinceMs(), now.nowMs(), old.refreshed()));
     }
     Set<NodeName> unresponsive = new TreeSet<>();
     List<Lapsed> lapsed = new ArrayList<>();
@@ -105,21 +120,28 @@ public final class NodeWatch {
     boolean listed = now.status().unresponsive().contains(node.name());
     if (lrm == null || !node.member()) {
       silences.remove(lock);
+      seenWorking.remove(node.name());
       return lrm != null && listed;
     }
     HeldLock held = now.locks().get(lock);
     held = held != null && held.holder().equals(node.name()) ? held : null;
-    boolean busy = now.status().active(node.name()) > 0 && (listed || !isEnding(lrm));
+    if (!isEnding(lrm)) {
+      seenWorking.add(node.name());
+    }
+    boolean ending = isEnding(lrm) && seenWorking.contains(node.name()) && !listed;
+    boolean busy = now.status().active(node.name()) > 0 && !ending;
     Silence silence = silence(lock, held, busy, now.nowMs());
     OptionalLong promise = now.leasesCount() ? lrm.promise() : OptionalLong.empty();
     long limitMs =
         promise.isPresent()
             ? Lease.deadlineMs(promise.getAsLong())
             : held == null ? WITHOUT_LOCK_MAX_MS : Lease.LOCK_LIFETIME_MS;
-    boolean overdue = now.nowMs() - silence.sinceMs() >= limitMs;
+    boolean proven = now.nowMs() - silence.provenSinceMs() >= limitMs;
+    // A view that keeps changing proves nothing; the master then waits for the lock to run out.
+    boolean overdue = proven || now.nowMs() - silence.sinceMs() >= Lease.LOCK_LIFETIME_MS;
     boolean decides =
         now.self().equals(now.status().masterNode()) && !now.self().equals(node.name());
-    if (overdue && busy && decides && held != null && promise.isPresent()) {
+    if (proven && busy && decides && held != null && promise.isPresent()) {
       lapsed.add(new Lapsed(lock, held, promise.getAsLong()));
     }
     return overdue ? busy || listed : listed && !silence.refreshed();
@@ -138,7 +160,7 @@ public final class NodeWatch {
         now.nodes().stream().anyMatch(node -> node.name().equals(held.holder()) && node.member());
     return member
             && promise.isPresent()
-            && now.nowMs() - silence.sinceMs() >= Lease.deadlineMs(promise.getAsLong())
+            && now.nowMs() - silence.provenSinceMs() >= Lease.deadlineMs(promise.getAsLong())
         ? Optional.of(new Lapsed(LockName.MANAGER, held, promise.getAsLong()))
         : Optional.empty();
   }
@@ -152,7 +174,10 @@ public final class NodeWatch {
     if (before == null) {
       after = new Silence(held, nowMs, false);
     } else if (held == null) {
-      after = new Silence(null, needed ? before.sinceMs() : nowMs, false);
+      after =
+          needed
+              ? new Silence(null, before.sinceMs(), before.provenSinceMs(), false)
+              : new Silence(null, nowMs, false);
     } else {
       after = held.equals(before.held()) ? before : new Silence(held, nowMs, true);
     }

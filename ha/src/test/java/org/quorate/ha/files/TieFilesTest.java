@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.placement.StartPlaces;
 import org.quorate.ha.status.RequestedState;
@@ -121,6 +122,27 @@ class TieFilesTest {
     assertThat(read().refusal(SID, new NodeName("node3"))).isEmpty();
     assertThat(read().refusal(SID, new NodeName("node2")))
         .contains("its disk scsi0 is on 'nas', which node2 does not have");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "hostpci0: mapping=it,pcie=1 | pci",
+        "usb0: mapping=it | usb",
+        "virtiofs0: it,cache=auto | dir"
+      })
+  void aMappingExcludesTheNodesThatLackIt(String line, String kind) throws IOException {
+    Files.createDirectories(directory.resolve("mapping"));
+    String file = "mapping/" + kind + ".cfg";
+    String others = "other\r\n\tmap node=node2,path=x\r\n\r\n";
+    write(GUEST, line + "\n");
+    write(file, others + "it\r\n\tmap node=node1,path=x\r\n");
+    assertThat(read().pin(SID)).get().asString().contains("mapping 'it', which only node1 has");
+    write(file, others + "it\n\tmap node=node1,path=x\n\tmap path=y,node=node3\n");
+    files.changed(file);
+    assertThat(read().refusal(SID, new NodeName("node2"))).isPresent();
+    assertThat(read().refusal(SID, new NodeName("node3"))).isEmpty();
   }
 
   @Test

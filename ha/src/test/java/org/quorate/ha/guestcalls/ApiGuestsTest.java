@@ -16,6 +16,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ha.files.DirectMoves;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.local.LocalFrame;
@@ -112,6 +116,56 @@ class ApiGuestsTest {
     assertThat(calls.getLast()).doesNotContain("recovered");
     assertThat(guests().start(VM, true)).isFalse();
     assertThat(calls.getLast()).contains("\"recovered\":\"1\"");
+  }
+
+  private Path configure(String text) throws IOException {
+    Path file = directory.resolve("nodes/node1/qemu-server/100.conf");
+    Files.createDirectories(file.getParent());
+    return Files.writeString(file, text);
+  }
+
+  @Test
+  void anObstacleHoldsAStartBackButLetsAHookScriptTry() throws IOException {
+    answers =
+        call ->
+            call.contains("start-check")
+                ? "{\"status\":200,\"data\":{\"obstacles\":[{\"text\":\"no bridge\"}]}}"
+                : "{\"status\":500,\"message\":\"no\"}";
+    ApiGuests guests = guests();
+    configure("memory: 32\n");
+    assertThat(guests.obstacle(VM)).contains("no bridge");
+    configure("hookscript: local:snippets/bridge.sh\n");
+    assertThat(guests.obstacle(VM)).isEmpty();
+    assertThat(guests.start(VM)).isFalse();
+    assertThat(guests.obstacle(VM)).as("the failure is not counted").contains("no bridge");
+  }
+
+  @Test
+  void aStoppedGuestWithSharedDisksLeavesANodeWhoseApiIsDown() throws IOException {
+    server.close();
+    NodeName self = new NodeName("node1");
+    NodeName target = new NodeName("node2");
+    DirectMoves moves =
+        new DirectMoves(new HaFiles(new Tree(directory, Duration.ofSeconds(60))), self);
+    ApiGuests guests =
+        new ApiGuests(
+            new LocalApi(directory.resolve("absent.sock")),
+            directory,
+            self,
+            directory.resolve("nodes"),
+            directory.resolve("ha-tasks"),
+            (sid, why) -> {},
+            moves::move);
+    Files.writeString(directory.resolve("storage.cfg"), "rbd: ceph\n");
+    configure("scsi0: local:100/vm-100-disk-0.raw\n");
+    assertThat(moves.move(VM, target)).isFalse();
+    Path file = configure("scsi0: ceph:vm-100-disk-0\n");
+
+    assertThat(guests.obstacle(VM)).get().asString().contains("quorate-api is not running");
+    assertThat(guests.move(VM, target, true)).isTrue();
+
+    assertThat(file).doesNotExist();
+    assertThat(directory.resolve("nodes/node2/qemu-server/100.conf")).exists();
   }
 
   @Test

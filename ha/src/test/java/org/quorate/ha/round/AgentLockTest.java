@@ -20,6 +20,13 @@ class AgentLockTest {
   }
 
   @Test
+  void aNodeWhoseLeaseEndedItsGuestsDoesNotKeepALockThatItCannotUse() {
+    assertThat(lock.unarmed(LrmState.LOST_AGENT_LOCK, true, 0)).isFalse();
+    assertThat(lock.unarmed(LrmState.LOST_AGENT_LOCK, false, 0)).isTrue();
+    assertThat(lock.staysFree(LrmState.LOST_AGENT_LOCK, true, 1)).isTrue();
+  }
+
+  @Test
   void anActiveNodeKeepsItsLockAndGoesOnAsking() {
     assertThat(lock.unarmed(LrmState.ACTIVE, true, 0)).isFalse();
     assertThat(lock.staysFree(LrmState.ACTIVE, true, 1)).isFalse();

@@ -115,16 +115,36 @@ class NodeWatchTest {
             Map.of(),
             Map.of("rechecks", 1, "quorate", 1, "lease_ms", PROMISE_MS)),
         active.byQuorate().unguardedIf(true),
-        active.byQuorate().withoutWatchdogIf(true),
-        status(LrmMode.SHUTDOWN).byQuorate(),
-        status(LrmMode.RESTART).byQuorate());
+        active.byQuorate().withoutWatchdogIf(true));
   }
 
   @ParameterizedTest
   @MethodSource("exempt")
-  void anOlderUnguardedOrEndingLrmIsLeftAlone(LrmStatus status) {
+  void anOlderOrUnguardedLrmIsLeftAlone(LrmStatus status) {
     lrm = status;
     assertNothingLapsesBy(600_000);
+  }
+
+  @Test
+  void anLrmThatEndsIsLeftAloneUnlessItSaidSoBeforeItsBoot() {
+    at(0);
+    lrm = status(LrmMode.SHUTDOWN).byQuorate();
+    locks.clear();
+    assertNothingLapsesBy(600_000);
+    watch.interrupt();
+    at(700_000);
+    assertThat(at(700_000 + DEADLINE_MS).attendance().unresponsive()).containsExactly(OTHER);
+  }
+
+  @Test
+  void aViewThatKeepsChangingBreaksNoLockAndHidesNoSilence() {
+    for (long nowMs = 0; nowMs < Lease.LOCK_LIFETIME_MS; nowMs += 5_000) {
+      view++;
+      assertThat(at(nowMs).attendance().unresponsive()).isEmpty();
+    }
+    NodeWatch.Verdict verdict = at(Lease.LOCK_LIFETIME_MS);
+    assertThat(verdict.attendance().unresponsive()).containsExactly(OTHER);
+    assertThat(verdict.lapsed()).isEmpty();
   }
 
   @Test

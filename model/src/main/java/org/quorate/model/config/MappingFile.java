@@ -1,4 +1,4 @@
-package org.quorate.guest.config;
+package org.quorate.model.config;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.NodeName;
-import org.quorate.model.config.PropertyString;
 
 /**
  * One of the files below {@code mapping/}, in which nodes list what they have under a common name:
