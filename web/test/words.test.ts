@@ -66,7 +66,7 @@ test('attention: a full disk is an error, low space is not', () => {
       { type: 'node', name: 'node2', online: 1, 'space-level': 'reserve', 'space-warning': 'it is full' },
     ],
   });
-  assert.deepEqual(found.map(({ title, bad }) => [title, bad]), [['node2 is running out of disk space', true], ['node1 is running out of disk space', false]]);
+  assert.deepEqual(found.map(notice => [notice.title, notice.bad]), [['node2 is running out of disk space', true], ['node1 is running out of disk space', false]]);
 });
 
 test('nodes that say the same share a line', () => {
@@ -200,7 +200,7 @@ test('a guest that HA cannot start needs attention, with the reason', () => {
 test('a lying fence device needs attention before one that only failed its check', () => {
   const row = (node: string, state: string) => ({ type: 'fence-device', node, state, status: '', warning: `it is ${state}` });
   const notices = attention({ status: cluster(1, 1, 1, 1), ha: [row('node1', 'verified'), row('node2', 'lying')] });
-  assert.deepEqual(notices.map(({ title, text }) => [title, text]), [
+  assert.deepEqual(notices.map(notice => [notice.title, notice.text]), [
     ['A fence device of node2 is not trusted', 'It is lying.'],
     ['A fence device of node1 failed its check', 'It is verified.'],
   ]);
