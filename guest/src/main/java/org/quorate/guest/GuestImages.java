@@ -106,14 +106,25 @@ final class GuestImages {
     return drive.device().map(device -> new Image(device, DiskFormat.RAW).withLocks(locked));
   }
 
+  /** swtpm would take such an image for an empty state, and overwrite it. */
+  static String tpmNotRaw(VolumeId volume) {
+    return "tpmstate0: a TPM state in qcow2 ('%s') is not supported: convert it with 'qm disk move VMID tpmstate0 STORAGE --format raw'"
+        .formatted(volume);
+  }
+
   private static Optional<String> obstacle(Drive drive, Image image) {
+    if (drive.bus() == Drive.Bus.TPMSTATE && image.format() != DiskFormat.RAW) {
+      return Optional.of(tpmNotRaw(drive.volume().orElseThrow()));
+    }
+    if (drive.bus() == Drive.Bus.TPMSTATE && "nfs".equals(image.layer(false).get("driver"))) {
+      // With its state exported through QEMU's own NFS client, a TPM makes a live migration fail.
+      return Optional.of(
+          "tpmstate0: the TPM cannot keep its state on '"
+              + drive
+              + "', because this node cannot mount NFS: move it with 'qm disk move'");
+    }
     if (!image.isLocal()) {
       return Optional.empty(); // its storage told when it was made ready
-    }
-    if (drive.bus() == Drive.Bus.TPMSTATE && image.format() != DiskFormat.RAW) {
-      return Optional.of( // swtpm would format it
-          "tpmstate0: a TPM state in qcow2 ('%s') is not supported: convert it with 'qm disk move VMID tpmstate0 STORAGE --format raw'"
-              .formatted(drive.volume().orElseThrow()));
     }
     Path path = Path.of(image.address());
     if (drive.volume().isPresent()) {

@@ -58,8 +58,15 @@ record ImportSources(Workplace at) {
     try (FileRange file = open(source)) {
       ForeignImage image = image(source, file);
       DiskImport.warnIfMisnamed(image, progress);
-      Volume made = allocate(vmid, drive, image.size(), image.nearestFormat(), allocated, progress);
-      new DiskCopy(at).fill(drive.key(), image, made, progress);
+      DiskSize size = image.size();
+      Optional<byte[]> efi = new EfiImport(at).converted(drive, image.arguments(), size);
+      Volume made =
+          allocate(vmid, drive, size(drive, efi, size), image.nearestFormat(), allocated, progress);
+      if (efi.isPresent()) {
+        new EfiImport(at).fill(drive, efi.get(), made, progress);
+      } else {
+        new DiskCopy(at).fill(drive.key(), image, made, progress);
+      }
       return made;
     }
   }
@@ -82,8 +89,16 @@ record ImportSources(Workplace at) {
       Volume disk = disk(drive);
       Volume made;
       try (DiskCopy.Source source = new DiskCopy(at).open(disk, Optional.empty())) {
-        made = allocate(vmid, drive, source.size(), disk.format(), allocated, progress);
-        new DiskCopy(at).fill(drive.key(), source.arguments(), made, progress);
+        Optional<byte[]> efi =
+            new EfiImport(at).converted(drive, source.arguments(), source.size());
+        made =
+            allocate(
+                vmid, drive, size(drive, efi, source.size()), disk.format(), allocated, progress);
+        if (efi.isPresent()) {
+          new EfiImport(at).fill(drive, efi.get(), made, progress);
+        } else {
+          new DiskCopy(at).fill(drive.key(), source.arguments(), made, progress);
+        }
       }
       // No lock of this node holds a template on another one. If its disk was freed, the copy may
       // have read blocks that belong to another volume by now.
@@ -95,6 +110,11 @@ record ImportSources(Workplace at) {
     } finally {
       locks.forEach(GuestLocks.Held::close);
     }
+  }
+
+  /** Converted EFI variables have the size of their type; every other disk has its source's. */
+  private static DiskSize size(Drive drive, Optional<byte[]> efi, DiskSize source) {
+    return efi.isPresent() ? drive.newDisk().orElseThrow().size() : source;
   }
 
   private Volume allocate(

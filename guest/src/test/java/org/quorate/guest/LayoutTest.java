@@ -35,7 +35,7 @@ class LayoutTest extends TwoNodes {
   }
 
   private static boolean hasStandardBuses(Guests node) throws Exception {
-    return node.machines().monitor(VM, "info pci").contains("id \"pci.2\"");
+    return node.machines().monitor(VM, "info qtree").contains("bus: pci.2");
   }
 
   @ParameterizedTest

@@ -10,11 +10,11 @@ import org.quorate.model.io.ReadLimit;
 
 /**
  * Without the daemon, the commands that look at or repair a cluster's quorum run in a JVM of their
- * own, straight on Corosync; so does the one that tells the version.
+ * own, straight on Corosync; so do those that tell the version and check guests.
  */
 final class Offline {
   private static final Map<String, Set<String>> COMMANDS =
-      Map.of("pvecm", Set.of("status", "nodes", "expected"));
+      Map.of("pvecm", Set.of("status", "nodes", "expected"), "quorate", Set.of("check-guests"));
 
   private Offline() {}
 

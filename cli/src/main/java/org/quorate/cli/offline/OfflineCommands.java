@@ -1,13 +1,18 @@
 package org.quorate.cli.offline;
 
+import java.nio.file.Path;
 import java.util.Arrays;
 import org.quorate.cli.pvecm.QuorumCommands;
 import org.quorate.cli.pveversion.Pveversion;
+import org.quorate.cli.quorate.CheckGuestsCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code pvecm status|nodes|expected} and {@code pveversion} without quorate-api. */
+/**
+ * {@code pvecm status|nodes|expected}, {@code pveversion} and {@code quorate check-guests} without
+ * quorate-api.
+ */
 public final class OfflineCommands {
   private static final int FAILED = 255;
 
@@ -18,7 +23,12 @@ public final class OfflineCommands {
    */
   public static void main(String[] args) {
     CommandLine line =
-        new CommandLine(args[0].equals("pveversion") ? Pveversion.spec(System.out) : pvecm());
+        new CommandLine(
+            switch (args[0]) {
+              case "pveversion" -> Pveversion.spec(System.out);
+              case "quorate" -> quorate();
+              default -> pvecm();
+            });
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
           System.err.println(failure.getMessage());
@@ -27,6 +37,12 @@ public final class OfflineCommands {
     int code = line.execute(Arrays.copyOfRange(args, 1, args.length));
     System.out.flush();
     System.exit(code);
+  }
+
+  private static CommandSpec quorate() {
+    return Commands.group("quorate", "Quorate's own commands, without quorate-api.")
+        .addSubcommand(
+            CheckGuestsCommand.NAME, CheckGuestsCommand.spec(() -> System.out, () -> Path.of("")));
   }
 
   private static CommandSpec pvecm() {

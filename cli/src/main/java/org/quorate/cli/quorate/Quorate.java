@@ -39,6 +39,8 @@ public final class Quorate implements Program {
             .example("quorate clusterfs status --output-format json"));
     program.addSubcommand("clusterfs", clusterFs);
     program.addSubcommand("cluster", ClusterCommands.spec(session, arguments));
+    program.addSubcommand(
+        CheckGuestsCommand.NAME, CheckGuestsCommand.spec(() -> session.out(), () -> session.cwd()));
     program.addSubcommand("migratable", MigratableCommand.spec(session));
     Commands.add(
         program,

@@ -8,6 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.quorate.model.VmId;
 import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.image.Image;
@@ -20,7 +24,7 @@ import org.quorate.storage.process.Whole;
  * runs in a scope like the guest, and so outlives a restart of quorate-api.
  */
 final class TpmExport {
-  /** Connecting to a storage on a busy host. */
+  /** Connecting to a storage on a busy host; twice the time in which a lock of RBD expires. */
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   /** swtpm syncs every write, so nothing is lost if a storage that hangs is given up sooner. */
@@ -59,12 +63,30 @@ final class TpmExport {
    * the first write until the former writer's lock has expired, about 30 s. If that write were
    * swtpm's, QEMU would hang meanwhile and be taken for one that failed to start.
    */
-  static void claim(Path file) throws IOException {
+  static void claim(Path file) throws IOException, InterruptedException {
+    // Ending the export, as a failed start does, also ends a write that hangs.
+    FutureTask<Boolean> write = new FutureTask<>(() -> rewriteFirstByte(file));
+    Thread.ofPlatform().daemon().name("claim-tpm").start(write);
+    try {
+      var unused = write.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException failed) {
+      throw new IOException("tpmstate0: cannot write the TPM state: " + failed.getCause(), failed);
+    } catch (TimeoutException hangs) {
+      throw new IOException(
+          "tpmstate0: cannot write the TPM state: its storage does not answer within "
+              + LIMIT.toSeconds()
+              + " s",
+          hangs);
+    }
+  }
+
+  private static boolean rewriteFirstByte(Path file) throws IOException {
     try (RandomAccessFile state = new RandomAccessFile(file.toFile(), "rw")) {
       int first = state.read();
       state.seek(0);
       state.write(first);
       state.getFD().sync();
+      return true;
     }
   }
 
@@ -74,7 +96,8 @@ final class TpmExport {
    * @param tpm the swtpm that was asked to end, and may still be writing
    */
   static void end(Path file, Optional<ProcessHandle> tpm) throws IOException {
-    if (Files.notExists(file) && Files.notExists(pid(file))) {
+    // In this order: while the daemon runs, even looking at the file hangs if its storage does.
+    if (Files.notExists(pid(file)) && Files.notExists(file)) {
       return;
     }
     Whole.run(

@@ -117,7 +117,7 @@ final class StandardSlots {
       }
       return devices;
     }
-    // The ICH9 as in QEMU's docs/config/q35-emulated.cfg.
+    // The ICH9 as in QEMU's sample configuration q35-emulated.cfg.
     usb(devices, "ehci", 1, "0x1d");
     usb(devices, "ehci-2", 2, "0x1a");
     devices.add("ich9-intel-hda,id=ich9-hda,bus=pcie.0,addr=0x1b");

@@ -18,7 +18,7 @@ import org.quorate.model.config.PropertyString;
  */
 public record UefiFirmware(String code, String variables, long bytes) {
   private static final String DIRECTORY = "/usr/share/OVMF/";
-  private static final long SMALL = 128 << 10;
+  private static final long SMALL = EfiVariables.SMALL_BYTES;
   private static final long LARGE = 528 << 10;
 
   /** The firmware for variables that are kept in this drive. */
@@ -35,8 +35,8 @@ public record UefiFirmware(String code, String variables, long bytes) {
     };
   }
 
-  /** The firmware for a guest whose variables are kept nowhere. */
-  static UefiFirmware withoutDisk() {
+  /** The firmware for a guest whose variables are kept nowhere; they begin empty. */
+  public static UefiFirmware withoutDisk() {
     return of("_4M", false, LARGE);
   }
 
@@ -57,16 +57,20 @@ public record UefiFirmware(String code, String variables, long bytes) {
     return bytes == SMALL;
   }
 
+  /** Whether a path is that of the code for a 2 MB flash. */
+  static boolean isSmallCode(String path) {
+    return path.startsWith(DIRECTORY + "OVMF_CODE.");
+  }
+
   /** What the host must have. */
   public Need need() {
+    String remedy =
+        isSmall()
+            ? ". Debian 13's has no firmware for an efidisk0 without efitype=4m: convert the disk,"
+                + " which keeps its boot entries and keys, with 'qm set VMID --efidisk0"
+                + " STORAGE:0,efitype=4m,import-from=VOLUME'"
+            : "";
     return new Need(
-        code,
-        "bios ovmf: '"
-            + code
-            + "' is missing: install the package ovmf"
-            + (bytes == SMALL
-                ? "; if it brings only files with 4M in their names, delete efidisk0 and make it"
-                    + " anew with efitype=4m"
-                : ""));
+        code, "bios ovmf: '" + code + "' is missing: install the package ovmf" + remedy);
   }
 }
