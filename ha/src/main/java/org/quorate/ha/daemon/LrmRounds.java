@@ -37,6 +37,8 @@ import org.quorate.ha.status.JobResult;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watch.SignOfLife;
@@ -298,7 +300,36 @@ final class LrmRounds implements Rounds.Round {
     if (memory.state() == LrmState.LOST_AGENT_LOCK) {
       node.locks().letLapse(LockName.agent(node.self())); // the master has this node fenced
     }
-    carryOut(done.commands());
+    List<LrmCommand> commands = new ArrayList<>(done.commands());
+    if (commands.contains(new LrmCommand.Exit()) && leavesGuestsBehind(reading)) {
+      commands.removeAll(
+          List.of(new LrmCommand.CloseWatchdog(), new LrmCommand.ReleaseAgentLock()));
+    }
+    carryOut(commands);
+  }
+
+  /**
+   * Whether a node that goes down still has the process of an HA guest, such as the target of a
+   * migration. The node may stay a member for long, and a free lock would let the master recover
+   * that guest. {@link NodeShutdown} releases watchdog and lock when the process has ended.
+   */
+  private boolean leavesGuestsBehind(LrmReading reading) {
+    ShutdownRequest request = reading.shutdown();
+    Map<ServiceId, ServiceConfig> services = reading.services();
+    if (request == null || !request.nodeGoesDown() || services == null) {
+      return false;
+    }
+    Set<ServiceId> managed =
+        services.entrySet().stream()
+            .filter(service -> service.getValue().requested() != RequestedState.IGNORED)
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
+    try {
+      // In this order: a guest that arrives between the two looks is seen by the second.
+      return !guests.arriving(managed).isEmpty() || !guests.running(managed).isEmpty();
+    } catch (IOException unknown) {
+      return true;
+    }
   }
 
   private Answers answer(Answers answers, Question question) {

@@ -104,6 +104,8 @@ final class NodeShutdown {
     endManagers(request);
     if (!peers.managerStatus().leavesAlone()) { // else they are among the other guests
       shutDownRemaining();
+      // Nobody renews the lease any more: a reset would hit the other guests while they shut down.
+      var unused = closeWatchdog();
     }
     while (host.stopsOtherGuests()) {
       pause();
@@ -229,7 +231,7 @@ final class NodeShutdown {
   }
 
   /**
-   * An LRM that has lost its lock, or could not stop a guest, leaves the watchdog armed. It is
+   * An LRM that has lost its lock, or leaves a guest's process, leaves the watchdog armed. It is
    * closed on the same proof as at the end of a lease: no HA guest runs, and none can come up.
    */
   private boolean closeWatchdog() throws InterruptedException {

@@ -3,7 +3,10 @@ package org.quorate.ha.daemon;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.quorate.ha.lrm.ShutdownRequest.Kind;
 import org.quorate.model.io.ReadLimit;
 
@@ -26,14 +29,19 @@ final class ShutdownKind {
     try {
       Process systemctl = new ProcessBuilder(listJobs).redirectErrorStream(true).start();
       systemctl.getOutputStream().close();
-      if (!systemctl.waitFor(ANSWER_MAX_MS, TimeUnit.MILLISECONDS)) {
+      // Read while it runs: the jobs of a large host do not fit into a pipe.
+      FutureTask<byte[]> output =
+          new FutureTask<>(
+              () ->
+                  ReadLimit.DEFAULT.readBytes(
+                      systemctl.getInputStream(), "the output of systemctl"));
+      Thread.ofPlatform().daemon().name("list-jobs").start(output);
+      try {
+        return new String(output.get(ANSWER_MAX_MS, TimeUnit.MILLISECONDS), StandardCharsets.UTF_8);
+      } finally {
         systemctl.destroyForcibly();
-        return "";
       }
-      return new String(
-          ReadLimit.DEFAULT.readBytes(systemctl.getInputStream(), "the output of systemctl"),
-          StandardCharsets.UTF_8);
-    } catch (IOException unknown) {
+    } catch (IOException | ExecutionException | TimeoutException unknown) {
       return "";
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

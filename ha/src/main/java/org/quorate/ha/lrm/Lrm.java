@@ -397,6 +397,12 @@ public final class Lrm {
   }
 
   private void workTowardsShutdown() {
+    if (reading.armsFirst() && mode == LrmMode.MAINTENANCE) {
+      return; // the lock was taken in this round; the next one goes on in maintenance
+    }
+    if (reading.armsFirst() && shutdown != null && shutdown.nodeGoesDown()) {
+      jobs.queueStopsOfRunning(); // a migration may have brought a guest since the shutdown began
+    }
     boolean done = noWorkLeft();
     if (mode == LrmMode.RESTART) {
       if (active() == 0 && done) { // the master has frozen everything
@@ -465,12 +471,7 @@ public final class Lrm {
   }
 
   private void prepareShutdown(ShutdownRequest request) {
-    boolean nodeGoesDown =
-        switch (request.kind()) {
-          case RESTART_DAEMON -> false;
-          case REBOOT_NODE, POWER_OFF_NODE -> true;
-        };
-    if (nodeGoesDown) {
+    if (request.nodeGoesDown()) {
       report(HaEvent.of("shutdown_requested", "policy", request.policy().text()));
       if (request.noTakeover()) {
         jobs.forgetQueue();

@@ -19,6 +19,14 @@ public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover) {
     return new ShutdownRequest(kind, policy == Policy.MIGRATE ? Policy.CONDITIONAL : policy, true);
   }
 
+  /** Whether the node ends, and not only the daemon. */
+  public boolean nodeGoesDown() {
+    return switch (kind) {
+      case RESTART_DAEMON -> false;
+      case REBOOT_NODE, POWER_OFF_NODE -> true;
+    };
+  }
+
   /** Why the LRM ends. */
   public enum Kind {
     RESTART_DAEMON,

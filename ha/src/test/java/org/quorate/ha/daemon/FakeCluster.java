@@ -59,6 +59,9 @@ final class FakeCluster implements AutoCloseable {
   /** Guests that run and do not answer until they are started again. */
   final Set<ServiceId> silent = ConcurrentHashMap.newKeySet();
 
+  /** The node on which a QEMU waits for each guest's migration. */
+  final Map<ServiceId, Integer> incoming = new ConcurrentHashMap<>();
+
   /** Guests that have answered a probe. */
   final Set<ServiceId> probed = ConcurrentHashMap.newKeySet();
 
@@ -334,6 +337,13 @@ final class FakeCluster implements AutoCloseable {
       public Set<ServiceId> running(Set<ServiceId> services) {
         Set<ServiceId> here = new HashSet<>(services);
         here.removeIf(sid -> !Integer.valueOf(id).equals(running.get(sid)));
+        return here;
+      }
+
+      @Override
+      public Set<ServiceId> arriving(Set<ServiceId> services) {
+        Set<ServiceId> here = new HashSet<>(services);
+        here.removeIf(sid -> !Integer.valueOf(id).equals(incoming.get(sid)));
         return here;
       }
 

@@ -26,6 +26,12 @@ class HaSettingsTest {
   }
 
   @Test
+  void aListOfJobsMayBeLongerThanAPipeHolds() {
+    assertThat(ShutdownKind.ask(java.util.List.of("seq", "-f", "%g reboot.target", "20000")))
+        .isEqualTo(Kind.REBOOT_NODE);
+  }
+
+  @Test
   void systemdsJobsTellWhyTheDaemonEnds() {
     assertThat(ShutdownKind.kind("12 reboot.target start waiting")).isEqualTo(Kind.REBOOT_NODE);
     assertThat(ShutdownKind.kind("12 shutdown.target start")).isEqualTo(Kind.POWER_OFF_NODE);

@@ -31,6 +31,7 @@ import org.quorate.model.ServiceId;
 /** Nodes power off while the guest of node2 takes as long to shut down as the test wants. */
 class NodeShutdownTest {
   private static final ServiceId VM = ServiceId.parse("vm:100");
+  private static final ServiceId OTHER = ServiceId.parse("vm:101");
 
   /** A node that may leave does so after six of its pauses. */
   private static final int PAUSES_OF_A_WAITING_NODE = 15;
@@ -41,6 +42,9 @@ class NodeShutdownTest {
   private final Object power = new Object();
   private final CompletableFuture<Void> guestIsDown = new CompletableFuture<>();
   private final CompletableFuture<Void> buttonPressed = new CompletableFuture<>();
+
+  /** Runs when a node begins to wait for its guests outside HA. */
+  private volatile Runnable beforeOtherGuests = () -> {};
 
   /** One node's shutdown; its end says whether the watchdog was closed. */
   private final class PowerOff implements NodeShutdown.ServiceManager {
@@ -68,6 +72,7 @@ class NodeShutdownTest {
 
     @Override
     public boolean stopsOtherGuests() {
+      beforeOtherGuests.run();
       return false;
     }
 
@@ -204,6 +209,45 @@ class NodeShutdownTest {
     await().during(Duration.ofSeconds(2)).until(cluster.running::isEmpty);
     mark.clear();
     until("the guest runs again", () -> cluster.running.containsKey(VM));
+  }
+
+  @Test
+  void aGuestThatArrivesDuringTheShutdownIsShutDownUnderTheLease() throws Exception {
+    PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
+    until("the guest shuts down", buttonPressed::isDone);
+    CompletableFuture<Boolean> armed = new CompletableFuture<>();
+    cluster.beforeStop = () -> armed.complete(cluster.watchdogs.contains(2));
+    cluster.running.put(OTHER, 2);
+    addOtherGuest("node2", "started");
+    guestIsDown.complete(null);
+    two.assertItEnds();
+    assertThat(armed).isCompletedWithValue(true);
+  }
+
+  @Test
+  void anIncomingMigrationIsEndedBeforeTheNodeWaitsWithoutItsLease() throws Exception {
+    addOtherGuest("node1", "disabled");
+    String pidFile = directory.resolve("run/guests/101.pid").toString();
+    Process qemu = new ProcessBuilder("sh", "-c", "read line", "sh", "-pidfile", pidFile).start();
+    try {
+      cluster.incoming.put(OTHER, 2);
+      CompletableFuture<Boolean> armed = new CompletableFuture<>();
+      beforeOtherGuests = () -> armed.complete(cluster.watchdogs.contains(2));
+      guestIsDown.complete(null);
+      new PowerOff(2, Policy.CONDITIONAL).assertItEnds();
+      assertThat(qemu.waitFor(Duration.ofSeconds(10))).as("the incoming QEMU has ended").isTrue();
+      assertThat(armed).as("the other guests are safe from a reset").isCompletedWithValue(false);
+    } finally {
+      qemu.destroyForcibly();
+    }
+  }
+
+  private void addOtherGuest(String node, String state) throws IOException {
+    files.tree().write("nodes/" + node + "/qemu-server/101.conf", "memory: 96\n");
+    files
+        .tree()
+        .write(HaFiles.RESOURCES, "vm: 100\n\tstate started\n\nvm: 101\n\tstate " + state + "\n");
+    until("the master knows it", () -> files.managerStatus().services().containsKey(OTHER));
   }
 
   private static void until(String what, Callable<Boolean> condition) {
