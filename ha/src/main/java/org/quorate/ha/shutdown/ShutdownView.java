@@ -73,7 +73,9 @@ public record ShutdownView(
     if (servesStorage || !votes.isQuorate(remaining, false)) {
       needy.addAll(others(phase -> phase == Phase.STOPPING));
     }
-    if (waitedMs < GRACE_MS && !votes.isQuorate(remaining, witnessVotes)) {
+    // With Ceph's default size 3 and min_size 2, I/O blocks once a second node is missing.
+    boolean blocksStorage = servesStorage && remaining.size() < votes.nodes().size() - 1;
+    if (waitedMs < GRACE_MS && (blocksStorage || !votes.isQuorate(remaining, witnessVotes))) {
       others(phase -> phase == Phase.RUNNING).stream()
           .filter(node -> servesStorage || withHaGuests.contains(node))
           .forEach(needy::add);

@@ -72,6 +72,22 @@ class ShutdownViewTest {
   }
 
   @Test
+  void theSecondOfFiveCephNodesWaitsForNodesThatBeginLater() {
+    NodeName d = new NodeName("d");
+    NodeName e = new NodeName("e");
+    Votes five = Votes.oneEach(List.of(A, B, C, d, e));
+    Map<NodeName, Phase> all = Map.of(A, RUNNING, C, RUNNING, d, RUNNING, e, RUNNING);
+    Map<NodeName, Phase> oneLeaves = Map.of(A, LEAVING, C, RUNNING, d, RUNNING, e, RUNNING);
+    ShutdownView second = new ShutdownView(B, five, true, oneLeaves, Set.of(), false, true);
+
+    assertThat(new ShutdownView(B, five, true, all, Set.of(), false, true).waitsFor(0)).isEmpty();
+    assertThat(second.waitsFor(0)).containsExactly(C, d, e);
+    assertThat(second.waitsFor(ShutdownView.GRACE_MS)).isEmpty();
+    assertThat(new ShutdownView(B, five, true, oneLeaves, Set.of(C), false, false).waitsFor(0))
+        .isEmpty();
+  }
+
+  @Test
   void aVoteThatMakesNoQuorumIsNotKept() {
     Votes five = new Votes(Map.of(A, 1, B, 1, C, 3), 0, 3);
     assertThat(
