@@ -48,7 +48,8 @@ import org.quorate.model.NodeName;
  * device back to "off" after a pause; after the policy's attempts, or one that failed slowly, the
  * next priority's devices have their turn, after the last priority the first again, without end. A
  * silent device is not waited for that long: when none has said "off" for the policy's patience,
- * the next priority starts beside it, and the first complete priority is the proof.
+ * the next priority starts beside it, and the first complete priority is the proof. The last
+ * read-back of each power switch begins after all of its priority were switched off.
  *
  * <p>Holds no state of its own: one instance serves all ledgers of a daemon.
  */

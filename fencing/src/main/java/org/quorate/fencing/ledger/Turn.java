@@ -136,13 +136,36 @@ final class Turn {
   }
 
   void answered(LedgerInput.AgentAnswered answer) {
-    if (answer.said() == AgentSaid.OFF
-        && phase instanceof Phase.Fencing fencing
-        && fencing.runs().stream().anyMatch(run -> run.running() == answer.run())) {
-      phase =
-          new Phase.Fencing(fencing.level(), fencing.cycles(), fencing.runs(), now.monotonicMs());
+    if (answer.said() == AgentSaid.OFF && phase instanceof Phase.Fencing fencing) {
+      for (DeviceRun answering : fencing.runs()) {
+        if (answering.running() == answer.run()) {
+          List<DeviceRun> runs =
+              fencing.runs().stream().map(run -> afterOff(run, answering)).toList();
+          phase = new Phase.Fencing(fencing.level(), fencing.cycles(), runs, now.monotonicMs());
+        }
+      }
     }
     change(answer.run(), run -> after(run, answer));
+  }
+
+  /**
+   * Power supplies must be off at the same time: one that was read before another was switched may
+   * have been switched on since, so its last read-back has to begin after that.
+   */
+  private DeviceRun afterOff(DeviceRun run, DeviceRun answering) {
+    if (!(answering.stage() instanceof Stage.OffRunning)
+        || run.device().storage()
+        || run.device().priority() != answering.device().priority()) {
+      return run;
+    }
+    int allButOne = policy.readBacks() - 1;
+    if (run.stage() instanceof Stage.Proven) {
+      return new DeviceRun(
+          run.device(), new Stage.ReadDue(now.monotonicMs()), run.failures(), allButOne);
+    }
+    return run.stage() instanceof Stage.ReadRunning && run.offSeen() == allButOne
+        ? new DeviceRun(run.device(), run.stage(), run.failures(), allButOne - 1)
+        : run;
   }
 
   private DeviceRun after(DeviceRun run, LedgerInput.AgentAnswered answer) {

@@ -164,7 +164,29 @@ class LedgerMachineTest {
     world.answer("a", OFF).answer("a", OFF).after(100).answer("a", OFF);
     assertThat(world.ledger.provenOff()).isEmpty();
     world.answer("b", OFF).answer("b", OFF).after(100).answer("b", OFF);
-    assertThat(world.ledger.provenOff()).isPresent();
+    assertThat(world.ledger.provenOff()).as("'a' was read before 'b' was off").isEmpty();
+    assertThat(world.answer("a", OFF).ledger.provenOff()).isPresent();
+  }
+
+  @Test
+  void aPowerSupplyThatCameBackBeforeTheOtherWentOffIsSwitchedOffAgain() {
+    World world =
+        new World().devices(new FenceDevice("a", 1), new FenceDevice("b", 1)).lost().after(300);
+    world.answer("a", OFF).answer("a", OFF).after(100).answer("a", OFF);
+    world.answer("b", OFF).answer("a", ON).answer("b", OFF).after(100).answer("b", OFF);
+    assertThat(world.ledger.provenOff()).isEmpty();
+    world.after(500).answer("a", OFF).answer("a", OFF).after(100).answer("a", OFF);
+    assertThat(world.answer("b", OFF).ledger.provenOff()).isPresent();
+  }
+
+  @Test
+  void aReadBackThatBeganBeforeTheOtherPowerSupplyWentOffIsNotTheLast() {
+    World world =
+        new World().devices(new FenceDevice("a", 1), new FenceDevice("b", 1)).lost().after(300);
+    world.answer("a", OFF).answer("a", OFF).after(100);
+    world.answer("b", OFF).answer("a", OFF).answer("b", OFF).after(100).answer("b", OFF);
+    assertThat(world.ledger.provenOff()).isEmpty();
+    assertThat(world.answer("a", OFF).ledger.provenOff()).isPresent();
   }
 
   @Test

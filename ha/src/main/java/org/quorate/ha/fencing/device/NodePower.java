@@ -105,27 +105,30 @@ public final class NodePower {
     }
   }
 
-  /** After a failure a running node gets its other power supplies back. */
+  /**
+   * All are switched before any is read back, since they must be off at the same time. After a
+   * failure a running node gets its other power supplies back.
+   */
   private void switchOff(NodeName node, List<FenceSwitch> level)
       throws IOException, InterruptedException {
-    for (int i = 0; i < level.size(); i++) {
-      try {
-        switchOff(level.get(i));
-      } catch (IOException failed) {
-        if (membership.isMember(node)) {
-          var unused = on(level.subList(0, i), () -> false);
-        }
-        throw new IOException(
-            failed.getMessage() + " (see 'quorate fence status " + node + "')", failed);
+    List<FenceSwitch> switched = new ArrayList<>();
+    try {
+      for (FenceSwitch one : level) {
+        requireOff(one, FenceAction.OFF);
+        switched.add(one);
       }
-    }
-  }
-
-  private void switchOff(FenceSwitch one) throws IOException, InterruptedException {
-    requireOff(one, FenceAction.OFF);
-    for (int i = 0; i < FencePolicy.DEFAULT.readBacks(); i++) {
-      Thread.sleep(i == 0 ? 0 : FencePolicy.DEFAULT.readBackGapMs());
-      requireOff(one, FenceAction.STATUS);
+      for (int i = 0; i < FencePolicy.DEFAULT.readBacks(); i++) {
+        Thread.sleep(i == 0 ? 0 : FencePolicy.DEFAULT.readBackGapMs());
+        for (FenceSwitch one : level) {
+          requireOff(one, FenceAction.STATUS);
+        }
+      }
+    } catch (IOException failed) {
+      if (level.size() > 1 && membership.isMember(node)) {
+        var unused = on(switched, () -> false);
+      }
+      throw new IOException(
+          failed.getMessage() + " (see 'quorate fence status " + node + "')", failed);
     }
   }
 
