@@ -182,9 +182,15 @@ final class HaFenceDevices {
   }
 
   private static void put(Map<String, String> options, String key, @Nullable String value) {
-    if (value != null && value.isEmpty()) {
+    if (value == null) {
+      return;
+    }
+    options
+        .keySet()
+        .removeIf(other -> !other.equals(key) && FenceEntry.canonicalName(other).equals(key));
+    if (value.isEmpty()) {
       options.remove(key);
-    } else if (value != null) {
+    } else {
       options.put(key, value);
     }
   }

@@ -66,6 +66,13 @@ class HaFenceMethodsTest extends HaStory {
   }
 
   @Test
+  void aNewAddressOrUserReplacesTheOptionsOlderName() throws IOException {
+    write("ha/fence.cfg", "device bmc1 fence_ipmilan ipaddr=10.0.0.1 login=a\n");
+    call(Verb.PUT, BMC, Map.of("ip", "10.0.0.2", "username", "b"));
+    assertThat(file()).isEqualTo("device bmc1 fence_ipmilan ip=10.0.0.2 username=b\n");
+  }
+
+  @Test
   void secretsAreNotListed() throws IOException {
     for (FenceSwitch one : resources.files().fence().of(NODE1)) {
       new FenceCheckFiles(resources.files())

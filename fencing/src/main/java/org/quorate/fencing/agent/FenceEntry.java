@@ -58,6 +58,11 @@ public record FenceEntry(
     return AgentOptions.SECRETS.matcher(option).matches();
   }
 
+  /** The option's present name: the agents also accept older ones, and hyphens. */
+  public static String canonicalName(String option) {
+    return SwitchTarget.canonicalName(option);
+  }
+
   /** {@code key="value"} words, as a line of the file has them. */
   public static Map<String, String> options(String text) {
     return FenceReader.options(FenceWords.split(text));

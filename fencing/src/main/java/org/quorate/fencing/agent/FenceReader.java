@@ -50,6 +50,12 @@ final class FenceReader {
   /** The connections that cannot be used, as far as their lines could be read. */
   private final List<Connection> broken = new ArrayList<>();
 
+  /** The priorities that device lines name, also lines that cannot be used. */
+  private final Map<String, OptionalInt> devicePriorities = new HashMap<>();
+
+  /** The devices of {@code connect} lines whose node cannot be read. */
+  private final List<Name> withoutNode = new ArrayList<>();
+
   /** The settings of the {@code options} lines read so far; the key is empty for the cluster. */
   private final Map<Optional<NodeName>, Map<String, String>> settings = new HashMap<>();
 
@@ -90,6 +96,11 @@ final class FenceReader {
       return "";
     }
     disabled.add(name.text());
+    if (line.matches("connect\\s.*")) {
+      withoutNode.add(name);
+      return "; device '" + name.text() + "' and all outlets with this priority are disabled";
+    }
+    devicePriorities.putIfAbsent(name.text(), name.priority());
     return "; device '" + name.text() + "' is disabled";
   }
 
@@ -153,6 +164,7 @@ final class FenceReader {
               throw new InvalidInput(why.sentence(agent));
             });
     Device device = new Device(agent, options(words.subList(3, words.size())), name.priority());
+    devicePriorities.put(name.text(), name.priority());
     if (devices.put(name.text(), device) != null) {
       throw new InvalidInput("the device is defined a second time");
     }
@@ -280,16 +292,42 @@ final class FenceReader {
   }
 
   private boolean wholeLevelUsable(Connection connection) {
-    return Stream.concat(
-            broken.stream(), connections.stream().filter(one -> disabled.contains(one.device())))
-        .filter(bad -> bad.node().equals(connection.node()))
-        .noneMatch(bad -> bad.device().isEmpty() || priority(bad) == priority(connection));
+    int priority = priority(connection);
+    List<Connection> bad =
+        Stream.concat(
+                broken.stream(),
+                connections.stream().filter(one -> disabled.contains(one.device())))
+            .filter(one -> one.node().equals(connection.node()))
+            .toList();
+    if (bad.stream().anyMatch(one -> one.device().isEmpty() || priority(one) == priority)) {
+      return false;
+    }
+    // A line whose node or priority is unknown may be the other power supply of an outlet.
+    boolean mayLackASupply =
+        Stream.concat(
+                withoutNode.stream(),
+                bad.stream().map(one -> new Name(one.device(), one.priority())))
+            .anyMatch(name -> knownPriority(name).orElse(priority) == priority);
+    return !mayLackASupply || !hasOutlet(connection.node(), priority);
+  }
+
+  private boolean hasOutlet(NodeName node, int priority) {
+    return connections.stream()
+        .filter(one -> one.node().equals(node) && priority(one) == priority)
+        .anyMatch(one -> SwitchTarget.of(join(one)).isOutlet());
   }
 
   private int priority(Connection connection) {
-    Device device = devices.get(connection.device());
-    OptionalInt ofDevice = device == null ? OptionalInt.empty() : device.priority();
-    return connection.priority().orElse(ofDevice.orElse(PRIORITY_DEFAULT));
+    return knownPriority(new Name(connection.device(), connection.priority()))
+        .orElse(PRIORITY_DEFAULT);
+  }
+
+  /** Empty if the connection names neither a priority nor a device that has a line. */
+  private OptionalInt knownPriority(Name connection) {
+    OptionalInt ofDevice = devicePriorities.get(connection.text());
+    return connection.priority().isPresent() || ofDevice == null
+        ? connection.priority()
+        : OptionalInt.of(ofDevice.orElse(PRIORITY_DEFAULT));
   }
 
   private FenceSwitch join(Connection connection) {

@@ -22,6 +22,9 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
   private static final Map<String, String> ALIASES =
       Map.of("ipaddr", "ip", "port", PLUG, "udpport", "ipport", "login", "username");
 
+  /** Like the IPMI agents, it accepts a plug and ignores it. */
+  private static final String REDFISH = "fence_redfish";
+
   /** SSH, Telnet, HTTP, SNMP, HTTPS and IPMI: the same controller with or without them. */
   private static final Set<String> STANDARD_PORTS = Set.of("22", "23", "80", "161", "443", "623");
 
@@ -38,6 +41,9 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
     options
         .keySet()
         .removeIf(key -> FenceEntry.isSecret(key) || CONNECTION_OPTIONS.matcher(key).matches());
+    if (one.isIpmi() || one.agent().equals(REDFISH)) {
+      options.remove(PLUG);
+    }
     options.computeIfPresent(PLUG, (key, plug) -> plug.replaceFirst("^0+(?=[0-9]+$)", ""));
     options.computeIfPresent("systems_uri", (key, uri) -> uri.replaceFirst("/$", ""));
     if (address == null) {
@@ -47,9 +53,22 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
     return new SwitchTarget(address.toLowerCase(Locale.ROOT) + suffix, options);
   }
 
+  /** Whether it is an outlet, which may feed only one of a node's power supplies. */
+  boolean isOutlet() {
+    return selectors.containsKey(PLUG);
+  }
+
   /** Why these options make an agent report "off" while the node has power. */
   static Optional<String> falseOff(FenceSwitch one) {
     Map<String, String> options = canonical(one.options());
+    for (Map.Entry<String, String> written : new TreeMap<>(one.options()).entrySet()) {
+      String name = canonicalName(written.getKey());
+      if (!written.getValue().equals(options.get(name))) {
+        return Optional.of(
+            "'%s' is given under two names with different values, and the agent may take either: remove one"
+                .formatted(name));
+      }
+    }
     String plug = options.get(PLUG);
     String separator = options.getOrDefault("plug_separator", "");
     if (plug != null
@@ -69,12 +88,12 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
 
   private static Map<String, String> canonical(Map<String, String> written) {
     Map<String, String> options = new TreeMap<>();
-    new TreeMap<>(written)
-        .forEach(
-            (key, value) -> {
-              String name = key.replace('-', '_');
-              options.put(ALIASES.getOrDefault(name, name), value);
-            });
+    new TreeMap<>(written).forEach((key, value) -> options.put(canonicalName(key), value));
     return options;
+  }
+
+  static String canonicalName(String option) {
+    String name = option.replace('-', '_');
+    return ALIASES.getOrDefault(name, name);
   }
 }

@@ -36,6 +36,8 @@ class FenceConfigRulesTest {
         "connect b node=node1 plug=\"1",
         "connect b node=node1 plug 1",
         "conect b node=node1 plug=1",
+        "connect b node=node1 plug=1 port=2",
+        "connect b node=node1 plug=1 ipaddr=10.0.0.7",
         "device c fence_apc_snmp ip=10.0.0.7 plug=1,2\nconnect c node=node1",
         "device c fence_apc_snmp ip=10.0.0.8\nconnect c node=node1 plug=1"
       })
@@ -52,6 +54,8 @@ class FenceConfigRulesTest {
         "connect a node=node2 plug=1",
         "connect a node=node2 port=01",
         "connect bmc1 node=node2",
+        "connect bmc1 node=node2 plug=2",
+        "device c fence_redfish ip=10.0.0.101 port=443\nconnect c node=node2",
         "device c fence_apc ipaddr=10.0.0.8 login=x password=y\nconnect c node=node2 plug=1",
         "device c fence_idrac ip=10.0.0.101 ipport=623 cipher=17\nconnect c node=node2"
       })
@@ -74,6 +78,36 @@ class FenceConfigRulesTest {
       })
   void oneAddressMayServeSeveralSwitches(String more) {
     assertThat(FenceConfig.parse(GOOD + more).problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "device b:2 fence_apc ip=\"10.0.0.9\nconnect b node=node1 plug=1",
+        "device b:2 fence_ifmib ip=10.0.0.9\nconnect b node=node1 plug=1",
+        "devise b:2 fence_apc ip=10.0.0.9\nconnect b node=node1 plug=1",
+        "device b:2 fence_apc ip=10.0.0.9\nconnect b nod=node1 plug=1",
+        "device b:2 fence_apc ip=10.0.0.9\nconnect b plug=1",
+        "device b:2 fence_apc ip=10.0.0.9\nconnect bb:2 plug=1",
+        "device b:2 fence_apc ip=10.0.0.9\nconnect bb node=node1 plug=1"
+      })
+  void aPowerSupplyWhoseNodeOrPriorityIsUnreadableDoesNotLeaveTheOtherAsProof(String bad) {
+    FenceConfig config =
+        FenceConfig.parse(
+            """
+            device a:2 fence_apc ip=10.0.0.8
+            device bmc:3 fence_ipmilan ip=10.0.0.101
+            connect a node=node1 plug=1
+            connect bmc node=node1
+            """
+                + bad);
+    assertThat(config.of(NODE1)).extracting(FenceSwitch::name).containsExactly("bmc");
+  }
+
+  @Test
+  void aBrokenFallbackLeavesTheFirstPriority() {
+    FenceConfig config = FenceConfig.parse(GOOD + "device c:3 fence_apc ip\nconnect c node=node1");
+    assertThat(config.switches()).isEqualTo(FenceConfig.parse(GOOD).switches());
   }
 
   @Test
