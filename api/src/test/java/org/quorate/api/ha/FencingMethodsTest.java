@@ -12,6 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.Verb;
@@ -19,9 +20,14 @@ import org.quorate.api.overview.Published;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.DeviceCheck;
+import org.quorate.fencing.ledger.DeviceCheck.Result;
 import org.quorate.fencing.ledger.FenceAction;
+import org.quorate.ha.LockName;
+import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.OperatorOff;
+import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.LockStore;
 import org.quorate.model.NodeName;
 
@@ -45,6 +51,7 @@ class FencingMethodsTest extends HaStory {
   private final List<String> switched = new ArrayList<>();
   private boolean bmcOfAnotherServer;
   private String cipher = "17";
+  private boolean firstOutletComesBack;
 
   @BeforeEach
   void threeNodes() throws IOException {
@@ -66,6 +73,9 @@ class FencingMethodsTest extends HaStory {
     }
     if (action != FenceAction.STATUS) {
       switched.add(name + " " + action);
+      if (firstOutletComesBack && name.equals("pdu/2")) {
+        off.remove("pdu/1");
+      }
       var unused = action == FenceAction.OFF ? off.add(name) : off.remove(name);
       if ((off.contains("bmc") && !bmcOfAnotherServer)
           || off.containsAll(Set.of("pdu/1", "pdu/2"))) {
@@ -202,6 +212,47 @@ class FencingMethodsTest extends HaStory {
     silent.add("bmc");
     assertThat(row(post("cycle", Map.of()))).containsEntry("power", "on");
     assertThat(switched).containsExactly("pdu/1 OFF", "pdu/2 OFF", "pdu/1 ON", "pdu/2 ON");
+  }
+
+  @Test
+  void outletsThatWereNeverOffTogetherAreNoProof() throws IOException {
+    silent.add("bmc");
+    post("test", Map.of());
+    offline.add("node2");
+    firstOutletComesBack = true;
+    refused(Verb.POST, OF_NODE2 + "off", FORCE, "'pdu/1' still reports 'on'");
+    assertThat(resources.files().ledger(NODE2).proven()).isNull();
+  }
+
+  @Test
+  @Timeout(15)
+  void aDeviceIsUsedAlthoughALostNodesLockCannotBeBroken() throws IOException {
+    String id = resources.files().fence().of(NODE2).getFirst().controllerId();
+    locks.put(ClusterLocks.path(new LockName("fence-device-" + id)), new LockStore.Owner(3, "x"));
+    offline.add("node3");
+    assertThat(column(call(Verb.GET, OF_NODE2 + "status", Map.of()), "power")).containsOnly("on");
+  }
+
+  @Test
+  void aNodesOwnTestDoesNotHideThatOthersCannotReachItsDevice() throws IOException {
+    write("ha/fence.cfg", DEVICES.replace("node2", "node1"));
+    FenceSwitch bmc = resources.files().fence().of(NODE1).getFirst();
+    FenceCheckFiles records = new FenceCheckFiles(resources.files());
+    records.write(NODE1, bmc, DeviceCheck.NEVER.after(Result.NO_ANSWER, 1, "node2", "no route"));
+    call(Verb.POST, ROOT + "/node1/test", Map.of());
+    FenceStates states = FenceStates.read(resources.files());
+    assertThat(states.warnings(NODE1)).singleElement().asString().contains("from node2 (no route)");
+    assertThat(states.of(NODE1)).allMatch(one -> one.check().isDue(System.currentTimeMillis()));
+  }
+
+  @Test
+  void aFailedDrillIsRememberedAcrossAMistakenEdit() throws IOException {
+    bmcOfAnotherServer = true;
+    refused(Verb.POST, OF_NODE2 + "drill", Map.of(), "but node2 kept running");
+    write("ha/fence.cfg", DEVICES.replace("device bmc", "devise bmc"));
+    new FenceCheckFiles(resources.files()).prune(Set.of());
+    write("ha/fence.cfg", DEVICES);
+    assertThat(column(post("test", Map.of()), "state")).startsWith("ineffective");
   }
 
   @Test

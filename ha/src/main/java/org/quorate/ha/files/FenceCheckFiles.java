@@ -3,6 +3,7 @@ package org.quorate.ha.files;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
@@ -37,7 +38,10 @@ public final class FenceCheckFiles {
 
   /** A missing or damaged record verifies nothing. */
   public DeviceCheck read(NodeName node, FenceSwitch one) throws IOException {
-    String path = DIRECTORY + "/" + name(node, one);
+    return read(DIRECTORY + "/" + name(node, one));
+  }
+
+  private DeviceCheck read(String path) throws IOException {
     try {
       return files.tree().read(path).map(text -> parse(text, path)).orElse(DeviceCheck.NEVER);
     } catch (InvalidInput damaged) {
@@ -74,7 +78,8 @@ public final class FenceCheckFiles {
   }
 
   /**
-   * Removes the records of switches that are no longer configured.
+   * Removes the records of switches that are no longer configured. Those of ineffective ones stay:
+   * a check would verify such a switch again when a mistaken edit is undone.
    *
    * @param absent nodes whose records stay: they could not be checked again after a mistaken edit
    */
@@ -82,13 +87,27 @@ public final class FenceCheckFiles {
     List<String> names = files.tree().list(DIRECTORY);
     FenceConfig config = files.fence(); // after the list: no record is newer than this
     for (String name : names) {
-      NodeName node = NodeName.of(name.replaceFirst("\\.[0-9a-f]+\\.json$", "")).orElse(null);
+      NodeName node = nodeOf(name).orElse(null);
       if (node != null
           && name.endsWith(SUFFIX)
           && !absent.contains(node)
-          && config.of(node).stream().noneMatch(one -> name(node, one).equals(name))) {
+          && config.of(node).stream().noneMatch(one -> name(node, one).equals(name))
+          && read(DIRECTORY + "/" + name).state() != DeviceCheck.State.INEFFECTIVE) {
         files.tree().remove(DIRECTORY + "/" + name);
       }
     }
+  }
+
+  /** Removes all records of a node that leaves the cluster or is replaced by another host. */
+  public void forget(NodeName node) throws IOException {
+    for (String name : files.tree().list(DIRECTORY)) {
+      if (nodeOf(name).filter(node::equals).isPresent()) {
+        files.tree().remove(DIRECTORY + "/" + name);
+      }
+    }
+  }
+
+  private static Optional<NodeName> nodeOf(String name) {
+    return NodeName.of(name.replaceFirst("\\.[0-9a-f]+\\.json$", ""));
   }
 }

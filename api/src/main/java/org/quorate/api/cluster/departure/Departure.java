@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.api.FileLock;
+import org.quorate.ha.files.FenceCheckFiles;
+import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
+import org.quorate.ha.files.OperatorOff;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -57,7 +60,7 @@ public final class Departure {
   public void forgetIdentity(NodeName node) throws IOException {
     tree.remove(directory(node) + "/pve-ssl.pem");
     tree.remove(directory(node) + "/pve-ssl.key");
-    tree.remove(LedgerFile.path(node));
+    forgetFencing(node);
     for (String keys : List.of("priv/known_hosts", "priv/authorized_keys")) {
       edit(keys, node, new ArrayList<>());
     }
@@ -73,7 +76,7 @@ public final class Departure {
     for (String file : EDITS.keySet()) {
       edit(file, node, notes);
     }
-    tree.remove(LedgerFile.path(node));
+    forgetFencing(node);
     List<String> guests = guests(node);
     if (guests.isEmpty()) {
       removeAll(directory(node));
@@ -90,6 +93,13 @@ public final class Departure {
     }
     notes.addAll(mentions(node));
     return notes;
+  }
+
+  private void forgetFencing(NodeName node) throws IOException {
+    tree.remove(LedgerFile.path(node));
+    HaFiles files = new HaFiles(tree);
+    new FenceCheckFiles(files).forget(node);
+    new OperatorOff(files).clear(node);
   }
 
   private void edit(String file, NodeName node, List<String> notes) throws IOException {

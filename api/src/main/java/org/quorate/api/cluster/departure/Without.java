@@ -78,7 +78,7 @@ record Without(String text, List<String> notes) {
     return new Without(config.text(), notes);
   }
 
-  /** {@code ha/fence.cfg}: its connections, and the devices that had no other. */
+  /** {@code ha/fence.cfg}: its connections and settings, and the devices that had no other. */
   static Without fenceDevices(String text, NodeName node) {
     List<String> lines = text.lines().toList();
     Set<String> its = new HashSet<>();
@@ -92,7 +92,10 @@ record Without(String text, List<String> notes) {
     return of(
         joined(
             lines.stream()
-                .filter(line -> !first(line).equals("connect") || !connects(line, node))
+                .filter(
+                    line ->
+                        !Set.of("connect", "options").contains(first(line))
+                            || !connects(line, node))
                 .filter(line -> !first(line).equals("device") || !its.contains(device(line)))
                 .toList()));
   }

@@ -62,7 +62,11 @@ class DepartureTest {
         device bmc3 fence_ipmilan ip="10.0.0.3"
         connect bmc1 node=node1
         connect bmc3 node=node3
+        options node=node3 delay=9
         """);
+    file("ha/fence-checks/node3.0a.json", "{}");
+    file("ha/fence-checks/node30.0a.json", "{}");
+    file("ha/fence-off/node3", "root@pam");
     file("ha/quorate-sites.cfg", "site: east\n\tnodes node1,node3\n\nsite: west\n\tnodes node3\n");
     file("priv/known_hosts", "node1 ssh-rsa AAA\nnode3 ssh-rsa BBB\n10.0.1.3 ssh-rsa BBB\n");
     file("priv/authorized_keys", "ssh-rsa AAA root@node1\nssh-rsa BBB root@node3\n");
@@ -121,6 +125,15 @@ class DepartureTest {
         .doesNotContain("west");
     assertThat(Files.readString(etcPve.resolve("priv/known_hosts")))
         .isEqualTo("node1 ssh-rsa AAA\n");
+  }
+
+  @Test
+  void aHostThatTakesTheNameDoesNotInheritVerifiedFenceDevices() throws IOException {
+    try (Tree tree = new Tree(etcPve, Tree.LIMIT)) {
+      new Departure(tree, (file, edit) -> edit.call()).forgetIdentity(NODE3);
+      assertThat(tree.list("ha/fence-checks")).containsExactly("node30.0a.json");
+      assertThat(tree.list("ha/fence-off")).isEmpty();
+    }
   }
 
   @Test

@@ -89,6 +89,12 @@ public final class DeviceChecker {
       NodeName node, FenceSwitch one, DeviceCheck.Result result, String detail) throws IOException {
     DeviceCheck before = records.read(node, one);
     DeviceCheck after = before.after(result, System.currentTimeMillis(), membership.self(), detail);
+    if (node.value().equals(membership.self()) && result == DeviceCheck.Result.ON) {
+      // Other nodes have to reach the device: their findings and their next check stay.
+      after =
+          new DeviceCheck(
+              after.state(), before.checkedMs(), before.failures(), before.by(), before.detail());
+    }
     records.write(node, one, after);
     FenceStates.Checked checked = new FenceStates.Checked(node, one, after);
     if (before.state() != after.state() || (before.failures() == 0) != (after.failures() == 0)) {

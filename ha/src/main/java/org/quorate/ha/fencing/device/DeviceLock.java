@@ -108,8 +108,10 @@ final class DeviceLock {
           seenNs = System.nanoTime();
         }
         boolean abandoned = System.nanoTime() - seenNs > ABANDONED.toNanos();
-        if ((abandoned || isLost(info, holder.get()))
-            && store.breakLock(path, holder.get().digest())) {
+        if (abandoned || isLost(info, holder.get())) {
+          if (!store.breakLock(path, holder.get().digest()) && store.owner(path).equals(holder)) {
+            throw new IOException("its holder is gone, and it cannot be broken now");
+          }
           continue;
         }
       }
