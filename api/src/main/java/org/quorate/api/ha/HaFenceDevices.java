@@ -101,10 +101,19 @@ final class HaFenceDevices {
   static List<Map<String, Object>> statusRows(HaFiles files, ClusterInfo cluster)
       throws IOException {
     FenceStates states = FenceStates.read(files);
-    return cluster.nodes().stream()
-        .flatMap(node -> states.of(node.name()).stream())
-        .flatMap(one -> one.warning().map(warning -> statusRow(one, warning)).stream())
+    return states.checks().keySet().stream()
+        .sorted()
+        .flatMap(node -> states.of(node).stream())
+        .flatMap(one -> warning(one, cluster).map(warning -> statusRow(one, warning)).stream())
         .toList();
+  }
+
+  private static Optional<String> warning(FenceStates.Checked one, ClusterInfo cluster) {
+    return cluster.node(one.node()).isPresent()
+        ? one.warning()
+        : Optional.of(
+            "fence device '%s' is connected to '%s', which is not in this cluster: correct ha/fence.cfg, or a node may be fenced with one power supply still on"
+                .formatted(one.device().name(), one.node()));
   }
 
   private static Map<String, Object> statusRow(FenceStates.Checked one, String warning) {

@@ -128,6 +128,14 @@ class FencingMethodsTest extends HaStory {
   }
 
   @Test
+  void theStatusNamesAPowerSupplyOfAMisspelledNode() throws IOException {
+    write("ha/fence.cfg", DEVICES.replace("node=node2 plug=2", "node=nod2 plug=2"));
+    assertThat(call(Verb.GET, "/cluster/ha/status/current", Map.of()))
+        .asString()
+        .contains("'pdu/2' is connected to 'nod2', which is not in this cluster");
+  }
+
+  @Test
   void aTestNamesTheCipherThatWorks() throws IOException {
     cipher = "3";
     assertThat(column(post("test", Map.of()), "cipher")).containsExactly(3, "", "");
