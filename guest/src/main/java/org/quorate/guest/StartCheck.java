@@ -92,7 +92,8 @@ public final class StartCheck {
         List<StartObstacle> ofHost = host(vmid, values, needs);
         BoundedQueries.Pending<List<Need>> absent =
             paths.start(needs, needs, LIMIT, () -> HostParts.absent(needs));
-        found.addAll(volumes(vmid, values, state));
+        // A failover to a replica discards saved memory, which may be on the failed node.
+        found.addAll(volumes(vmid, values, state.filter(saved -> !at.replicas().has(vmid))));
         found.addAll(ofHost);
         found.addAll(
             absent

@@ -155,6 +155,19 @@ class ReplicaMigrationTest extends ReplicaScenario {
   }
 
   @Test
+  void savedMemoryOnTheFailedNodeIsNoStartObstacle() throws Exception {
+    set(source, "scsi0", QCOW2);
+    source.start(VM, false, Progress.SILENT);
+    copy(source, NODE2);
+    source.hibernate(VM, Optional.of(new StorageId("own")), progress);
+
+    giveToNode2();
+
+    assertThat(destination.startCheck().of(VM).obstacles()).isEmpty();
+    destination.start(VM, false, Progress.SILENT);
+  }
+
+  @Test
   void anImageThatCannotStoreBitmapsIsReplicated() throws Exception {
     set(source, "scsi0", QCOW2);
     String disk = file(NODE1, DISK).toString();

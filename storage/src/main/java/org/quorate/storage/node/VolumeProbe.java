@@ -53,7 +53,7 @@ public final class VolumeProbe {
 
   private static final Result USABLE = new Result(State.USABLE, "");
 
-  private record Key(StorageDefinition storage, VolumeId volume, Access access) {}
+  record Key(StorageDefinition storage, VolumeId volume, Access access) {}
 
   private final Storages storages;
   private final BoundedQueries<Key, Result> queries = new BoundedQueries<>();
@@ -139,7 +139,7 @@ public final class VolumeProbe {
     return needsSpace(key) ? room(definition, space, space.total() - space.used()) : USABLE;
   }
 
-  private static Result device(Storage storage, Key key) throws IOException {
+  static Result device(Storage storage, Key key) throws IOException {
     boolean exists = storage.find(key.volume()).isPresent();
     if (!exists && key.access() != Access.CREATE) {
       return missing(key.volume());
@@ -147,8 +147,12 @@ public final class VolumeProbe {
     if (!needsSpace(key) || (exists && !isThin(key.storage()))) {
       return USABLE;
     }
-    Storage.Space space = storage.space();
-    return room(key.storage(), space, space.available());
+    try {
+      Storage.Space space = storage.space();
+      return room(key.storage(), space, space.available());
+    } catch (IOException unknown) {
+      return USABLE; // the volumes are reachable, and 'ceph df' needs more than a start does
+    }
   }
 
   private static boolean needsSpace(Key key) {
