@@ -89,7 +89,8 @@ public final class Guests {
     change = new GuestChange(at, edit, start.launches());
     stop = new GuestStop(at);
     endings = new Endings(at);
-    standstills = new Standstills(at);
+    ownership = new Ownership(quorum);
+    standstills = new Standstills(at, ownership);
     cables = new GuestCables(at);
     watch = new GuestWatch(at, standstills);
     agents = new GuestAgents(at);
@@ -102,7 +103,6 @@ public final class Guests {
     replication = new Replication(at, cluster);
     conditions = new MigrationConditions(at, cluster);
     migrations = new LiveMigration(at, start, stop, cluster, conditions, endings::expect);
-    ownership = new Ownership(quorum);
     misplaced = new Misplaced(at, ownership);
     beginning = new OwnedStart(at, start, ownership, misplaced, endings);
     startCheck = new StartCheck(at, start.launches());

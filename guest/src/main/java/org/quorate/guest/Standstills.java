@@ -59,6 +59,7 @@ public final class Standstills {
   private record Diagnosis(Standstill standstill, boolean usable) {}
 
   private final Workplace at;
+  private final Ownership ownership;
 
   /** Replaced by every answer of a QEMU; a guest that executes has no entry. */
   private final Map<VmId, Seen> seen = new ConcurrentHashMap<>();
@@ -72,8 +73,9 @@ public final class Standstills {
   /** The guests that had a QEMU at the last {@link #poll}. */
   private Set<VmId> ran = Set.of();
 
-  Standstills(Workplace at) {
+  Standstills(Workplace at, Ownership ownership) {
     this.at = at;
+    this.ownership = ownership;
   }
 
   /** The last that was seen of this QEMU, without asking it. */
@@ -250,8 +252,14 @@ public final class Standstills {
     return place + (full ? " is full" : " fails to read or write") + " (disk " + key + ")";
   }
 
-  /** Not while another operation may rely on the guest standing still; a backup never does. */
+  /**
+   * Not while another operation may rely on the pause; a backup does so only while it fixes its
+   * point in time. Not without quorum either: the guest may run on another node by now.
+   */
   private void resume(VmId vmid) throws IOException, InterruptedException {
+    if (!ownership.isPresent()) {
+      return;
+    }
     try (GuestLocks.@Nullable Held held = at.locks().take(vmid, Duration.ZERO)) {
       Optional<VmConfig> config = at.store().read(vmid);
       Optional<String> lock = config.flatMap(present -> present.get("lock"));
@@ -259,11 +267,15 @@ public final class Standstills {
       if (config.isEmpty() || !free || at.marks().has(vmid)) {
         return;
       }
-      try (QmpClient qmp = at.qmp(vmid, LIMIT)) {
-        if (state(qmp).equals(Standstill.IO_ERROR) && !Files.exists(pauseMark(at, vmid))) {
-          resumedNanos.put(vmid, System.nanoTime());
-          qmp.execute("cont", LIMIT);
-        }
+      at.blocks(vmid).unlessStill(() -> resumeAfterIoError(vmid));
+    }
+  }
+
+  private void resumeAfterIoError(VmId vmid) throws IOException, InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid, LIMIT)) {
+      if (state(qmp).equals(Standstill.IO_ERROR) && !Files.exists(pauseMark(at, vmid))) {
+        resumedNanos.put(vmid, System.nanoTime());
+        qmp.execute("cont", LIMIT);
       }
     }
   }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.VmId;
 import org.quorate.storage.process.Program;
@@ -137,8 +138,8 @@ class StandstillsTest implements Standstills.Listener {
         .isInstanceOf(IOException.class);
   }
 
-  @Test
-  void aFailedWriteIsRepeatedUntilItSucceeds() throws Exception {
+  /** One write of the guest fails, which pauses it; nothing has polled it yet. */
+  private void pausedByAFailedWrite() throws Exception {
     Path rules = dir.resolve("rules");
     Files.writeString(
         rules, "[inject-error]\nevent = \"write_aio\"\nerrno = \"5\"\nonce = \"on\"\n");
@@ -148,6 +149,39 @@ class StandstillsTest implements Standstills.Listener {
         "-drive if=none,id=d,format=raw,werror=stop,file=blkdebug:%s:%s -device virtio-blk-pci,drive=d,id=virtio5,bootindex=1"
             .formatted(rules, disk);
     start("ebfe", Map.of("args", args));
+    await().atMost(LIMIT).until(() -> asked().equals("io-error"));
+  }
+
+  private String asked() throws Exception {
+    return node.guests.status(VM).run().orElseThrow().qmpStatus();
+  }
+
+  @Test
+  void aNodeWithoutQuorumResumesNothing() throws Exception {
+    pausedByAFailedWrite();
+    var unused =
+        new Guests(node.at(), Cluster.ALONE, Quorum.of(() -> false)).standstills().poll(this);
+    assertThat(asked()).isEqualTo("io-error");
+    awaitState("");
+  }
+
+  @Test
+  void itStaysPausedWhileABackupFixesItsPointInTime() throws Exception {
+    pausedByAFailedWrite();
+    Files.writeString(node.file(VM), "lock: backup\n", StandardOpenOption.APPEND);
+    node.at()
+        .blocks(VM)
+        .whileStill(
+            () -> {
+              var unused = node.guests.standstills().poll(this);
+            });
+    assertThat(asked()).isEqualTo("io-error");
+    awaitState("");
+  }
+
+  @Test
+  void aFailedWriteIsRepeatedUntilItSucceeds() throws Exception {
+    pausedByAFailedWrite();
     await().atMost(LIMIT).until(() -> polled().isEmpty() && heard.contains("recovered"));
     assertThat(heard.getFirst()).contains("fails to read or write (disk virtio5)");
   }

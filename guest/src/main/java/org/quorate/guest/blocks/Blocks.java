@@ -9,6 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.IntConsumer;
 import org.quorate.guest.process.PidFile;
 import org.quorate.guest.process.Polling;
@@ -38,6 +42,9 @@ public final class Blocks {
 
   /** Of the file that tells a guest that stands still for a moment from one that was paused. */
   private static final String STILL = "still";
+
+  /** One for each guest; it also covers a guest that was paused already, which gets no file. */
+  private static final Map<Path, ReadWriteLock> PAUSE_LOCKS = new ConcurrentHashMap<>();
 
   private final Path socket;
 
@@ -210,6 +217,32 @@ public final class Blocks {
 
   /** Does something while the guest stands still, and none of its writes is under way. */
   public void whileStill(Whole.Action work) throws IOException, InterruptedException {
+    Lock shared = pauseLock().readLock();
+    shared.lock();
+    try {
+      pauseFor(work);
+    } finally {
+      shared.unlock();
+    }
+  }
+
+  /** Runs work that resumes the guest, or skips it while {@link #whileStill} needs the pause. */
+  public void unlessStill(Whole.Action work) throws IOException, InterruptedException {
+    Lock exclusive = pauseLock().writeLock();
+    if (exclusive.tryLock()) {
+      try {
+        work.run();
+      } finally {
+        exclusive.unlock();
+      }
+    }
+  }
+
+  private ReadWriteLock pauseLock() {
+    return PAUSE_LOCKS.computeIfAbsent(beside(STILL), guest -> new ReentrantReadWriteLock());
+  }
+
+  private void pauseFor(Whole.Action work) throws IOException, InterruptedException {
     boolean runs = execute("query-status", Map.of()).path("running").asBoolean(false);
     try {
       if (runs) {
