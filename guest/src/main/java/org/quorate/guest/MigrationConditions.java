@@ -64,7 +64,7 @@ public final class MigrationConditions {
       }
     }
     if (!found.isEmpty()) {
-      found.keySet().removeAll(new CdImages(at).unused(vmid, config));
+      found.keySet().removeAll(unusedImages(vmid, config, found.keySet()));
     }
     ReplicatedDisks synced =
         found.isEmpty()
@@ -88,6 +88,32 @@ public final class MigrationConditions {
       snapshotObstacle(config).ifPresent(why -> found.put("snapshots", why));
     }
     return found;
+  }
+
+  /**
+   * The CD drives whose image the guest does without. Of another node's guest, they are those whose
+   * image that node lacks.
+   *
+   * @param keys the drives in question; no node is asked unless one of them holds an image
+   */
+  private Set<String> unusedImages(VmId vmid, VmConfig config, Set<String> keys)
+      throws IOException {
+    Set<String> images = new HashSet<>(keys);
+    images.retainAll(CdImages.in(config.values()).stream().map(Drive::key).toList());
+    if (images.isEmpty()) {
+      return images;
+    }
+    NodeName owner = at.store().everywhere().get(vmid);
+    if (owner == null || owner.equals(at.settings().node())) {
+      return new CdImages(at).unused(vmid, config);
+    }
+    try {
+      List<String> lacking = cluster.target(owner).obstacles(vmid, false);
+      images.removeIf(key -> lacking.stream().noneMatch(why -> why.startsWith(key + ": ")));
+      return images;
+    } catch (Refused | IOException silent) {
+      return Set.of();
+    }
   }
 
   private Optional<String> snapshotObstacle(VmConfig config) throws IOException {

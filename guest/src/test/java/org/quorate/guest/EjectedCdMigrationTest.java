@@ -40,6 +40,19 @@ class EjectedCdMigrationTest extends TwoNodes {
   }
 
   @Test
+  void anotherNodeTellsAMissingLocalImageFromOneInUse() throws Exception {
+    restartWith("own:iso/a.iso");
+    way.set(new Direct(source));
+    MigrationConditions elsewhere = destination.migrationConditions();
+    assertThat(elsewhere.obstacles(VM, source.config(VM), NODE2)).isEmpty();
+    Path images = Files.createDirectories(dir.resolve("own-node1/template/iso"));
+    Files.write(images.resolve("a.iso"), new byte[4096]);
+    source.stop(VM, false, Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+    assertThat(elsewhere.obstacles(VM, source.config(VM), NODE2)).containsOnlyKeys("ide2");
+  }
+
+  @Test
   void anImageInUseHasToBeOnTheTarget() throws Exception {
     Path iso = Files.createDirectories(dir.resolve("store/template/iso")).resolve("a.iso");
     Files.write(iso, new byte[4096]);
