@@ -133,11 +133,17 @@ final class GuestStart {
               + " these options, or give its memory up with 'qm unlock'");
     }
     Prepared prepared;
-    boolean hookRan = false;
+    // The script may be what provides a CD image, whose absence fails no start.
+    boolean hookRan =
+        current.get("hookscript").isPresent()
+            && !new CdImages(at).missing(current.values()).isEmpty();
+    if (hookRan) {
+      preStart(vmid, current, progress);
+    }
     try {
       prepared = prepare(vmid, current, asleep, once, progress);
     } catch (IOException | Refused | InvalidInput lacking) {
-      if (current.get("hookscript").isEmpty()) {
+      if (hookRan || current.get("hookscript").isEmpty()) {
         throw lacking;
       }
       // The script may be what mounts the storage, or creates the bridge or the device.

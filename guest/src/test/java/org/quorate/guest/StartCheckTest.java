@@ -161,6 +161,19 @@ class StartCheckTest {
   }
 
   @Test
+  void aCdImageThatTheHookScriptProvidesIsNotEjected() throws Exception {
+    Path image = Files.createDirectories(dir.resolve("store/template/iso")).resolve("a.iso");
+    Path hook = Files.createDirectories(dir.resolve("store/snippets")).resolve("hook");
+    Files.writeString(
+        hook, "#!/bin/sh\n[ \"$2\" != pre-start ] || truncate -s +4096 '" + image + "'\n");
+    assertThat(hook.toFile().setExecutable(true)).isTrue();
+    configure("ide2: store:iso/a.iso,media=cdrom;hookscript: store:snippets/hook");
+    node.guests.start(VM, false, Progress.SILENT);
+    assertThat(new CdImages(node.at()).unused(VM, node.guests.config(VM))).isEmpty();
+    assertThat(image).as("the script ran once").hasSize(4096);
+  }
+
+  @Test
   void aGuestOfAnotherNodeIsChecked() throws Exception {
     configure("scsi0: nas:100/vm-100-disk-1.raw");
     Path theirs = Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server"));
