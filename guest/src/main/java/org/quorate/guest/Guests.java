@@ -370,6 +370,14 @@ public final class Guests {
       throws IOException, InterruptedException {
     at.requireRunning(vmid);
     ownership.await(vmid, "VM " + vmid + " is not rebooted", false, progress);
+    List<String> obstacles = start.launches().permanentObstacles(vmid);
+    if (!obstacles.isEmpty()) {
+      throw new Refused(
+          "VM "
+              + vmid
+              + " is not rebooted, because it could not start again: "
+              + String.join("; ", obstacles));
+    }
     stop.shutdown(vmid, limit, false, false, progress);
     start(vmid, false, false, true, progress);
   }

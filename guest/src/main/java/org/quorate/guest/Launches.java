@@ -21,6 +21,7 @@ import org.quorate.guest.process.PciLending;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.Host;
 import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qemu.Need;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
@@ -159,6 +160,22 @@ final class Launches {
       missing.add(String.valueOf(wrong.getMessage()));
     }
     return missing.stream().distinct().toList();
+  }
+
+  /**
+   * What this host surely lacks for the guest's next start, such as KVM or its machine version.
+   * Files and devices do not count, because a hook script may provide them.
+   */
+  List<String> permanentObstacles(VmId vmid) throws IOException, InterruptedException {
+    try {
+      SortedMap<String, String> values = nextStart(vmid, at.config(vmid), new ArrayList<>());
+      return withoutDisks(vmid, values).needs().stream()
+          .filter(need -> need.path().isEmpty())
+          .map(Need::otherwise)
+          .toList();
+    } catch (InvalidInput unresolved) {
+      return List.of(); // a mapped device may be free only after the shutdown
+    }
   }
 
   private SortedMap<String, String> nextStart(VmId vmid, VmConfig config, List<String> missing)

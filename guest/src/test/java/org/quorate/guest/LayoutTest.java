@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,6 +95,37 @@ class LayoutTest extends TwoNodes {
     var values = new TreeMap<>(source.config(VM).values());
     Clones.renew(new StoppedGuests(dir.resolve("clone")).at(), values);
     assertThat(Layout.of(values)).isEqualTo(Layout.LEGACY);
+  }
+
+  @Test
+  void aPluggedCardKeepsItsMtuInAMigration() throws Exception {
+    set(source, Map.of("net0", "virtio,mtu=1400"));
+    assertThat(source.machines().monitor(VM, "info qtree")).contains("host_mtu = 1400");
+    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    assertThat(destination.machines().monitor(VM, "info qtree").contains("host_mtu = 1400"))
+        .isTrue();
+  }
+
+  /** As a guest that an earlier release emulated without asking. */
+  @Test
+  void aRebootIsRefusedBeforeTheShutdownIfTheNodeCannotStartTheGuestAgain() throws Exception {
+    if (!HostProbe.of(TestedQemu.BINARY).host().kvm()) {
+      System.setProperty(HostProbe.ALLOW_EMULATION_PROPERTY, "0");
+      try {
+        assertRebootRefused("KVM is not available");
+      } finally {
+        System.clearProperty(HostProbe.ALLOW_EMULATION_PROPERTY);
+      }
+    }
+    set(source, Map.of("machine", "pc-q35-99.0"));
+    assertRebootRefused("pc-q35-99.0");
+  }
+
+  private void assertRebootRefused(String reason) throws Exception {
+    assertThatThrownBy(() -> source.reboot(VM, Duration.ofSeconds(1), progress))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining(reason);
+    assertThat(state(source)).isEqualTo("running");
   }
 
   @Test

@@ -70,6 +70,11 @@ public record Hardware(
     return new Hardware(machine, kvm, memoryKibibytes, mtus, now);
   }
 
+  /** The same with the packet sizes of the cards that it has now. */
+  public Hardware withMtus(Map<String, Integer> now) {
+    return new Hardware(machine, kvm, memoryKibibytes, now, arrangement);
+  }
+
   /**
    * Options that give this machine, for working out what to plug into it. A guest can run with
    * another layout, machine type or accelerator than its next start would choose.

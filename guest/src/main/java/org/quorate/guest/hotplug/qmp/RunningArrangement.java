@@ -15,6 +15,7 @@ import tools.jackson.databind.JsonNode;
 /** How a machine is put together after devices came and went, as its QEMU tells. */
 public final class RunningArrangement {
   private static final Duration LIMIT = Duration.ofSeconds(5);
+  private static final String DEVICES = "/machine/peripheral";
 
   private RunningArrangement() {}
 
@@ -42,14 +43,33 @@ public final class RunningArrangement {
       processors += path.isEmpty() ? 0 : 1;
       added += path.matches(".*/cpu[0-9]+") ? 1 : 0;
     }
-    return started.with(
-        new Arrangement(
-            started.arrangement().generation(),
-            asStarted ? Map.of() : places,
-            dimms,
-            added == 0 ? 0 : processors - added,
-            started.arrangement().cpu(),
-            started.arrangement().vhost()));
+    return started
+        .with(
+            new Arrangement(
+                started.arrangement().generation(),
+                asStarted ? Map.of() : places,
+                dimms,
+                added == 0 ? 0 : processors - added,
+                started.arrangement().cpu(),
+                started.arrangement().vhost()))
+        .withMtus(mtus(qmp));
+  }
+
+  /** The command line does not show cards that were plugged in or replaced since the start. */
+  private static Map<String, Integer> mtus(QmpClient qmp) throws IOException, InterruptedException {
+    Map<String, Integer> mtus = new TreeMap<>();
+    for (JsonNode device : qmp.execute("qom-list", Map.of("path", DEVICES), LIMIT)) {
+      String id = device.path("name").asString("");
+      if (id.matches("net[0-9]{1,2}")
+          && device.path("type").asString("").equals("child<virtio-net-pci>")) {
+        Map<String, String> property = Map.of("path", DEVICES + "/" + id, "property", "host_mtu");
+        int mtu = qmp.execute("qom-get", property, LIMIT).asInt(0);
+        if (mtu > 0) {
+          mtus.put(id, mtu);
+        }
+      }
+    }
+    return mtus;
   }
 
   private static String root(Hardware hardware) {
