@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.migration.Answer;
 import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.Transfer;
 import org.quorate.guest.migration.nodes.StreamAddress;
@@ -79,6 +80,15 @@ final class LeavingMemory {
     this.downtimeMs = terms.firstDowntimeMs();
   }
 
+  /** What the target is asked for. */
+  StreamOptions streamOptions() throws InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      return terms.stream().offeringMultifd(new SendingQemu(qmp).canUseMultifd());
+    } catch (IOException silent) {
+      return terms.stream(); // prepare() reports a QEMU that does not answer
+    }
+  }
+
   /** Tells QEMU all but where to: that takes its time too, which the target needs anyway. */
   Reply prepare() throws InterruptedException {
     return prepare(terms.encrypted());
@@ -104,6 +114,9 @@ final class LeavingMemory {
   Reply send(StreamAddress to) throws InterruptedException {
     String how = to.encrypted() ? " (TLS)" : " (not encrypted)";
     progress.line("starting online/live migration on " + to.uri() + how);
+    if (to.multifd()) {
+      progress.line("the memory is sent on several connections (multifd)");
+    }
     if (to.encrypted() && !terms.encrypted()) { // a node of an earlier release always encrypts
       Reply again = prepare(true);
       if (again.answer() != Answer.DONE) {
@@ -250,8 +263,14 @@ final class LeavingMemory {
         qemu.cancel();
       }
       for (int look = 0; look < LOOKS; look++) {
-        switch (qemu.transfer().sending()) {
-          case ACTIVE -> Thread.sleep(POLL);
+        Transfer transfer = qemu.transfer();
+        switch (transfer.sending()) {
+          case ACTIVE -> {
+            if (look > 0 && transfer.status().equals("cancelling")) {
+              qemu.disconnect();
+            }
+            Thread.sleep(POLL);
+          }
           case COMPLETED -> {
             return Reply.of(Answer.DONE);
           }

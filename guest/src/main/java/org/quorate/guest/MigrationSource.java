@@ -13,6 +13,7 @@ import org.quorate.guest.migration.Answer;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.Outgoing;
 import org.quorate.guest.migration.Stage;
+import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.StreamAddress;
@@ -156,9 +157,10 @@ final class MigrationSource {
       if (terms.localDisks()) {
         target.makeRoom(migration, disks.rooms());
       }
+      StreamOptions options = memory.streamOptions();
       FutureTask<Reply> ready = new FutureTask<>(memory::prepare);
       Thread.ofVirtual().name("prepare-" + vmid).start(ready);
-      streamAddress = target.prepare(migration, hardware.orElseThrow(), terms.stream());
+      streamAddress = target.prepare(migration, hardware.orElseThrow(), options);
       Reply here = ready.get();
       if (here.answer() != Answer.DONE) {
         return here;

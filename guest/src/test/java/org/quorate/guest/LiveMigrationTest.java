@@ -209,7 +209,8 @@ class LiveMigrationTest extends TwoNodes {
     @Override
     public StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
         throws IOException {
-      proxy.set(new StreamProxy(way.prepare(migration, hardware, options)));
+      StreamOptions oneConnection = options.offeringMultifd(false);
+      proxy.set(new StreamProxy(way.prepare(migration, hardware, oneConnection)));
       return proxy.get().streamAddress();
     }
 

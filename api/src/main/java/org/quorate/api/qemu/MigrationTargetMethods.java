@@ -44,6 +44,9 @@ final class MigrationTargetMethods {
   /** The source asks again, for {@link org.quorate.guest.migration.Outgoing#PATIENCE}. */
   static final int NOT_YET = 503;
 
+  /** The source's offer of several connections, and the target's answer. */
+  static final String MULTIFD = "multifd";
+
   private final LiveMigration migrations;
   private final Protection protection;
 
@@ -70,6 +73,8 @@ final class MigrationTargetMethods {
                 .required("memory", Type.integer(1, 1L << 32), "Its RAM in KiB")
                 .optional("network", Type.text(64), "The network (CIDR) to listen in")
                 .optional("compressed", Type.BOOLEAN, "Whether its memory comes compressed")
+                .optional(
+                    MULTIFD, Type.BOOLEAN, "Whether its memory may come on several connections")
                 .optional(
                     "post-copy", Type.BOOLEAN, "Whether it may run before all of that is here")
                 .optional(
@@ -184,10 +189,11 @@ final class MigrationTargetMethods {
                 mtus(call.optional("mtus").orElse("")),
                 call.optional("arrangement").map(Arrangement::parse).orElse(Arrangement.FIRST)),
             new StreamOptions(
-                call.optional("network"),
-                call.flag("compressed", false),
-                call.flag(ENCRYPTED, true),
-                call.flag("post-copy", false)));
+                    call.optional("network"),
+                    call.flag("compressed", false),
+                    call.flag(ENCRYPTED, true),
+                    call.flag("post-copy", false))
+                .offeringMultifd(call.flag(MULTIFD, false)));
     try {
       requireProtection(migration.vmid());
     } catch (ApiException lost) {
@@ -200,7 +206,9 @@ final class MigrationTargetMethods {
         "port",
         streamAddress.port(),
         ENCRYPTED,
-        streamAddress.encrypted() ? 1 : 0);
+        streamAddress.encrypted() ? 1 : 0,
+        MULTIFD,
+        streamAddress.multifd() ? 1 : 0);
   }
 
   /** As {@code net0=9000,net1=1400}. */

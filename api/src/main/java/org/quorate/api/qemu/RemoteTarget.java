@@ -40,6 +40,10 @@ final class RemoteTarget implements Target {
   /** The call went out, and no answer came. */
   private static final int ANSWER_FAILED = 596;
 
+  /** Parameters that a migration can do without. */
+  private static final List<String> DISPENSABLE =
+      List.of(MigrationTargetMethods.ENCRYPTED, MigrationTargetMethods.MULTIFD);
+
   private final NodeName node;
   private final OtherNodes others;
 
@@ -115,35 +119,42 @@ final class RemoteTarget implements Target {
       // A node that does not know this yet cannot build such a machine, and says so.
       parameters.put("arrangement", hardware.arrangement().toString());
     }
-    Map<?, ?> answer = prepare(migration, parameters, options.encrypted());
+    if (!options.encrypted()) {
+      parameters.put(MigrationTargetMethods.ENCRYPTED, "0");
+    }
+    if (options.multifd()) {
+      parameters.put(MigrationTargetMethods.MULTIFD, "1");
+    }
+    Map<?, ?> answer = prepare(migration, parameters);
     try {
       return new StreamAddress(
           String.valueOf(answer.get("address")),
           Integer.parseInt(String.valueOf(answer.get("port"))),
-          !Flag.isOff(String.valueOf(answer.get(MigrationTargetMethods.ENCRYPTED))));
+          !Flag.isOff(String.valueOf(answer.get(MigrationTargetMethods.ENCRYPTED))),
+          Flag.isOn(String.valueOf(answer.get(MigrationTargetMethods.MULTIFD))));
     } catch (InvalidInput | NumberFormatException wrong) {
       throw new IOException("node '" + node + "' answered: " + wrong.getMessage(), wrong);
     }
   }
 
-  /** A node of an earlier release does not know the parameter, and always encrypts. */
-  private Map<?, ?> prepare(Migration migration, Map<String, String> parameters, boolean encrypted)
+  /**
+   * A node of an earlier release refuses parameters that it does not know. It is asked again
+   * without them, and then encrypts and uses one connection.
+   */
+  private Map<?, ?> prepare(Migration migration, Map<String, String> parameters)
       throws IOException {
-    if (!encrypted) {
-      Map<String, String> plain = new LinkedHashMap<>(parameters);
-      plain.put(MigrationTargetMethods.ENCRYPTED, "0");
-      try {
-        return ask(Verb.POST, "", migration, plain);
-      } catch (Refused no) {
-        boolean unknown =
-            no.getCause() instanceof ApiException refusal
-                && refusal.errors().containsKey(MigrationTargetMethods.ENCRYPTED);
-        if (!unknown) {
-          throw no;
-        }
+    try {
+      return ask(Verb.POST, "", migration, parameters);
+    } catch (Refused no) {
+      Map<String, String> known = new LinkedHashMap<>(parameters);
+      if (no.getCause() instanceof ApiException refusal) {
+        DISPENSABLE.stream().filter(refusal.errors()::containsKey).forEach(known::remove);
       }
+      if (known.size() == parameters.size()) {
+        throw no;
+      }
+      return prepare(migration, known);
     }
-    return ask(Verb.POST, "", migration, parameters);
   }
 
   @Override

@@ -121,6 +121,28 @@ class RemoteTargetTest {
   }
 
   @Test
+  void multifdIsUsedOnlyIfTheTargetAcceptsIt() throws IOException {
+    Target earlier =
+        target(
+            (node, request) -> {
+              for (String unknown : List.of("multifd", "encrypted")) {
+                if (request.parameters().containsKey(unknown)) {
+                  throw ApiException.parameter(unknown, "property is not defined in schema");
+                }
+              }
+              return Map.of("address", "10.0.0.2", "port", 60_000);
+            });
+    StreamOptions offer = new StreamOptions(Optional.empty(), false, false, false, true);
+    assertThat(earlier.prepare(MIGRATION, HARDWARE, offer))
+        .isEqualTo(new StreamAddress("10.0.0.2", 60_000, true, false));
+    for (int accepted : List.of(0, 1)) {
+      Target today = answering(Map.of("address", "10.0.0.2", "port", 60_000, "multifd", accepted));
+      assertThat(today.prepare(MIGRATION, HARDWARE, offer).multifd()).isEqualTo(accepted == 1);
+    }
+    assertThat(calls).hasSize(2).allMatch(call -> call.contains("multifd=1"));
+  }
+
+  @Test
   void aRefusalIsSurelyNotDoneAndSilenceIsUnknown() {
     Target no =
         target(

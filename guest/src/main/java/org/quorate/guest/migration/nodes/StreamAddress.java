@@ -9,8 +9,9 @@ import org.quorate.model.Quoted;
  *
  * @param address a literal IPv4 or IPv6 address
  * @param encrypted whether it speaks TLS only
+ * @param multifd whether it accepted the offer of several connections
  */
-public record StreamAddress(String address, int port, boolean encrypted) {
+public record StreamAddress(String address, int port, boolean encrypted, boolean multifd) {
   /** The ports that administrators know from firewalls: 60000 to 60050. */
   public static final int FIRST_PORT = 60_000;
 
@@ -29,7 +30,7 @@ public record StreamAddress(String address, int port, boolean encrypted) {
 
   /** Where TLS is spoken. */
   public StreamAddress(String address, int port) {
-    this(address, port, true);
+    this(address, port, true, false);
   }
 
   /** As QEMU writes it: {@code tcp:[fd00::1]:60000}. */

@@ -48,8 +48,9 @@ public final class ReceivingQemu {
       identity.get().offer(qmp, TLS, "server");
     }
     qmp.execute("migrate-set-capabilities", Map.of("capabilities", capabilities(options)), LIMIT);
-    if (options.compressed()) {
-      qmp.execute("migrate-set-parameters", SendingQemu.COMPRESSION, LIMIT);
+    boolean multifd = options.multifd() && Multifd.isReliable(qmp);
+    if (multifd || options.compressed()) {
+      Multifd.enable(qmp, options.compressed());
     }
     qmp.execute(
         "migrate-set-parameters", Map.of("tls-creds", identity.isPresent() ? TLS : ""), LIMIT);
@@ -71,7 +72,7 @@ public final class ReceivingQemu {
       throw refused;
     }
     return new StreamAddress(
-        address, port(qmp.execute("query-migrate", LIMIT)), identity.isPresent());
+        address, port(qmp.execute("query-migrate", LIMIT)), identity.isPresent(), multifd);
   }
 
   /**
@@ -84,7 +85,6 @@ public final class ReceivingQemu {
     List<Map<String, Object>> wanted = new ArrayList<>();
     wanted.add(SendingQemu.on("return-path"));
     wanted.add(SendingQemu.on("events"));
-    wanted.add(SendingQemu.with(SendingQemu.COMPRESSING, options.compressed()));
     wanted.add(SendingQemu.with(SendingQemu.POST_COPY, options.postCopy()));
     for (JsonNode known : qmp.execute("query-migrate-capabilities", LIMIT)) {
       if (known.path("capability").asString("").equals(LATE_LOCKS)) {

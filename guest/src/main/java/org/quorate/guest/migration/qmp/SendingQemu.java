@@ -26,12 +26,6 @@ public final class SendingQemu {
   /** QEMU counts in bytes a second and needs a number; this one is no limit. */
   private static final long UNLIMITED = 1L << 45;
 
-  /** QEMU compresses what is sent on several connections; both ends must know. */
-  static final String COMPRESSING = "multifd";
-
-  static final Map<String, Object> COMPRESSION =
-      Map.of("multifd-channels", 2, "multifd-compression", "zstd");
-
   static final String POST_COPY = "postcopy-ram";
 
   private static final Duration DIRTY_POLL = Duration.ofMillis(100);
@@ -66,7 +60,7 @@ public final class SendingQemu {
                 // The guest stands still then, and its disks can be finished.
                 with("pause-before-switchover", terms.localDisks()),
                 with(POST_COPY, terms.postCopy()),
-                with(COMPRESSING, terms.compressed()))),
+                with(Multifd.CAPABILITY, false))),
         LIMIT);
     qmp.execute(
         "migrate-set-parameters",
@@ -83,8 +77,13 @@ public final class SendingQemu {
             terms.firstDowntimeMs()),
         LIMIT);
     if (terms.compressed()) {
-      qmp.execute("migrate-set-parameters", COMPRESSION, LIMIT);
+      Multifd.enable(qmp, true);
     }
+  }
+
+  /** Whether this QEMU may offer to send on several connections. */
+  public boolean canUseMultifd() throws IOException, InterruptedException {
+    return Multifd.isReliable(qmp);
   }
 
   /**
@@ -93,7 +92,12 @@ public final class SendingQemu {
    */
   public void prepareToSave() throws IOException, InterruptedException {
     List<Map<String, Object>> off =
-        Stream.of("auto-converge", "return-path", "pause-before-switchover", POST_COPY, COMPRESSING)
+        Stream.of(
+                "auto-converge",
+                "return-path",
+                "pause-before-switchover",
+                POST_COPY,
+                Multifd.CAPABILITY)
             .map(capability -> with(capability, false))
             .toList();
     qmp.execute("migrate-set-capabilities", Map.of("capabilities", off), LIMIT);
@@ -103,6 +107,9 @@ public final class SendingQemu {
 
   /** Begins to send, after {@link #prepare}. */
   public void send(StreamAddress streamAddress) throws IOException, InterruptedException {
+    if (streamAddress.multifd()) {
+      Multifd.enable(qmp, false);
+    }
     qmp.execute("migrate", Map.of("uri", streamAddress.uri()), LIMIT);
   }
 
@@ -181,6 +188,18 @@ public final class SendingQemu {
 
   public void cancel() throws IOException, InterruptedException {
     qmp.execute("migrate_cancel", LIMIT);
+  }
+
+  /**
+   * Shuts down all connections of a cancelled stream. Cancelling closes only the first one, and
+   * QEMU then waits for as long as the others are blocked by a silent target.
+   */
+  public void disconnect() throws IOException, InterruptedException {
+    try {
+      qmp.execute("yank", Map.of("instances", List.of(Map.of("type", "migration"))), LIMIT);
+    } catch (QmpException ended) {
+      // The stream has ended meanwhile.
+    }
   }
 
   /** QEMU's word for what the guest does: {@code running}, {@code postmigrate}, … */

@@ -1,0 +1,49 @@
+package org.quorate.guest.migration.qmp;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.quorate.guest.qmp.QmpClient;
+
+/** Sends memory on several connections with a thread each. Both ends need the same settings. */
+final class Multifd {
+  static final String CAPABILITY = "multifd";
+
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
+  /**
+   * QEMU 9.0 fixed crashes of the source, which lose the guest, when a connection fails; 10.0
+   * changed how the connections end. See docs/live-migration.md.
+   */
+  private static final int FIRST_RELIABLE_MAJOR = 10;
+
+  /** Spreads encryption over several cores without taking all of a small host. */
+  private static final int CHANNELS = 4;
+
+  /** Nodes of earlier releases expect this number. */
+  private static final int COMPRESSED_CHANNELS = 2;
+
+  private Multifd() {}
+
+  /** Asks the running QEMU, which may be older than the installed one. */
+  static boolean isReliable(QmpClient qmp) throws IOException, InterruptedException {
+    return qmp.execute("query-version", LIMIT).at("/qemu/major").asInt(0) >= FIRST_RELIABLE_MAJOR;
+  }
+
+  /** Sets everything, because QEMU keeps the settings of an earlier migration. */
+  static void enable(QmpClient qmp, boolean compressed) throws IOException, InterruptedException {
+    qmp.execute(
+        "migrate-set-capabilities",
+        Map.of("capabilities", List.of(SendingQemu.on(CAPABILITY))),
+        LIMIT);
+    qmp.execute(
+        "migrate-set-parameters",
+        Map.of(
+            "multifd-channels",
+            compressed ? COMPRESSED_CHANNELS : CHANNELS,
+            "multifd-compression",
+            compressed ? "zstd" : "none"),
+        LIMIT);
+  }
+}
