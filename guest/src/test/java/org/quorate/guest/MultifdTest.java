@@ -3,6 +3,7 @@ package org.quorate.guest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,13 +13,16 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.storage.process.Program;
 import org.quorate.testing.Suite;
+import tools.jackson.databind.JsonNode;
 
 /** Memory that is sent on several connections. */
 @Tag(Suite.GUESTS)
@@ -74,7 +78,22 @@ class MultifdTest extends TwoNodes {
     source.set(VM, ConfigChange.set(Map.of("memory", "96", "args", load)), progress);
     source.start(VM, false, progress);
     Terms slow = new Terms(4 << 20, 100, Optional.empty()).sending(!isReliable(), true);
-    FutureTask<Boolean> migration = new FutureTask<>(() -> move(slow));
+    // Ending the target's QEMU closes the connections too, which a silent node would not do.
+    AtomicReference<String> beforeDrop = new AtomicReference<>();
+    way.set(
+        new Disturbed(new Direct(destination), () -> {}, () -> {}) {
+          @Override
+          public boolean drop(Migration migration) throws IOException {
+            beforeDrop.compareAndSet(null, stream().path("status").asString(""));
+            return super.drop(migration);
+          }
+        });
+    FutureTask<Boolean> migration =
+        new FutureTask<>(
+            () -> {
+              source.migrations().migrate(VM, NODE2, slow, false, progress);
+              return true;
+            });
     Thread task = Thread.ofPlatform().start(migration);
     await().atMost(LIMIT).until(() -> sent() > 1024);
     String pid = Files.readString(dir.resolve("run2/qemu-server/100.pid")).strip();
@@ -90,15 +109,22 @@ class MultifdTest extends TwoNodes {
     } finally {
       Program.run(List.of("kill", "-CONT", pid), LIMIT);
     }
-    assertThat(source.machines().monitor(VM, "info migrate")).contains("cancelled");
+    assertThat(beforeDrop).hasValue("cancelled");
     assertThat(state(source)).isEqualTo("running");
     assertThat(move(TERMS)).isEqualTo(isReliable());
   }
 
   /** KiB that the source has sent. */
-  private long sent() throws Exception {
+  private long sent() throws IOException {
+    return stream().at("/ram/transferred").asLong(0) >> 10;
+  }
+
+  private JsonNode stream() throws IOException {
     try (QmpClient qmp = QmpClient.connect(dir.resolve("run1/qemu-server/100.qmp"), LIMIT)) {
-      return qmp.execute("query-migrate", LIMIT).at("/ram/transferred").asLong(0) >> 10;
+      return qmp.execute("query-migrate", LIMIT);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new IOException(stop);
     }
   }
 }
