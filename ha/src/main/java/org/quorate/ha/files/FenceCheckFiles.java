@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.DeviceCheck;
@@ -75,6 +76,14 @@ public final class FenceCheckFiles {
             .put("detail", check.detail());
     files.tree().directories(DIRECTORY);
     files.tree().write(DIRECTORY + "/" + name(node, one), json.toString());
+  }
+
+  /** Returns once the cluster has delivered a write; leaves no file behind. */
+  public void writeBarrier() throws IOException {
+    String path = DIRECTORY + "/barrier-" + UUID.randomUUID();
+    files.tree().directories(DIRECTORY);
+    files.tree().write(path, "");
+    files.tree().remove(path);
   }
 
   /**

@@ -187,6 +187,23 @@ class FenceDevicesTest {
   }
 
   @Test
+  void anOffIsNoLieWhileTheWitnessDelaysTheNewMembership() throws Exception {
+    FenceControl operator = cluster.control(2);
+    FenceSwitch outlet = files.fence().of(NODE1).getFirst();
+    operator.checker().check(NODE1, outlet);
+    write("corosync.conf", "totem {\n token: 10\n}\nquorum {\n device {\n votes: 1\n }\n}\n");
+    outletsOff.add("11");
+    asked.clear();
+    Thread.ofVirtual()
+        .start(
+            () -> {
+              await().pollDelay(Duration.ofSeconds(3)).until(() -> !asked.isEmpty());
+              cluster.cutPower(1);
+            });
+    assertThat(operator.checker().check(NODE1, outlet).record().check().verified()).isTrue();
+  }
+
+  @Test
   void aSwitchIsCheckedAgainAfterAnEditANewPasswordAReturnAndADay() throws Exception {
     startVerified();
     write("ha/fence.cfg", PDU.replace("plug=12", "plug=13"));

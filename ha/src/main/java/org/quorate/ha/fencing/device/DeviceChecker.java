@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.DeviceCheck;
@@ -18,6 +19,9 @@ import org.quorate.model.NodeName;
 public final class DeviceChecker {
   /** Corosync drops a dead node after 2.2 token time-outs: token and consensus. */
   private static final int DETECTION_TOKENS = 3;
+
+  /** corosync-qdevice(8), {@code sync_timeout}: a new membership may wait so long for its vote. */
+  private static final int QDEVICE_SYNC_MS = 30_000;
 
   /** Until a new membership has reached this process. */
   private static final Duration NOTIFICATION = Duration.ofSeconds(1);
@@ -61,17 +65,14 @@ public final class DeviceChecker {
   }
 
   /**
-   * A node that has just lost its power is still a member for a few seconds, and its device is
-   * right. Many servers cannot reach their own BMC, so that failure says nothing.
+   * A node that has just lost its power is still a member for a while, and its device is right.
+   * Many servers cannot reach their own BMC, so that failure says nothing.
    */
   private Optional<DeviceCheck.Result> judge(NodeName node, AgentResult answer)
       throws IOException, InterruptedException {
     return switch (answer.said()) {
       case ON -> Optional.of(DeviceCheck.Result.ON);
-      case OFF ->
-          membership.staysMember(node, detectionTime())
-              ? Optional.of(DeviceCheck.Result.OFF)
-              : Optional.empty();
+      case OFF -> outlives(node) ? Optional.of(DeviceCheck.Result.OFF) : Optional.empty();
       case UNKNOWN ->
           node.value().equals(membership.self())
               ? Optional.empty()
@@ -79,9 +80,29 @@ public final class DeviceChecker {
     };
   }
 
-  /** How long a node without power can stay a member. */
+  /**
+   * Whether the node is shown to be alive after this moment. Time alone does not show it, since the
+   * membership may be stale. A write completes only while Corosync's token passes all members, or
+   * after a new membership has been installed.
+   */
+  private boolean outlives(NodeName node) throws IOException, InterruptedException {
+    if (!membership.staysMember(node, detectionTime())) {
+      return false;
+    }
+    records.writeBarrier();
+    return membership.staysMember(node, NOTIFICATION);
+  }
+
+  /** How long a node without power can stay a member, including the wait for a witness's vote. */
   public Duration detectionTime() throws IOException {
-    return NOTIFICATION.plusMillis(DETECTION_TOKENS * new ProfileFiles(files).ring().tokenMs());
+    ConfSettings quorum =
+        ConfSettings.of(files.tree().read("corosync.conf").orElse("")).section("quorum");
+    int syncMs =
+        quorum.sections("device").isEmpty()
+            ? 0
+            : quorum.section("device").number("sync_timeout", QDEVICE_SYNC_MS);
+    return NOTIFICATION.plusMillis(
+        DETECTION_TOKENS * new ProfileFiles(files).ring().tokenMs() + syncMs);
   }
 
   /** Writes the record, and a line in the cluster log when the verdict has changed. */

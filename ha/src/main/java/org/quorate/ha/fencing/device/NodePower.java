@@ -18,14 +18,10 @@ import org.quorate.fencing.ledger.FencePolicy;
 import org.quorate.fencing.ledger.Proof;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.OperatorOff;
-import org.quorate.ha.files.ProfileFiles;
 import org.quorate.model.NodeName;
 
 /** Switches a node's power outside of fencing. Whether that is allowed is the caller's concern. */
 public final class NodePower {
-  /** corosync-qdevice(8), {@code sync_timeout}: a new membership may wait so long for its vote. */
-  private static final Duration QDEVICE_SYNC = Duration.ofSeconds(30);
-
   /**
    * The times of a completed "off", counted from its start.
    *
@@ -78,7 +74,7 @@ public final class NodePower {
       long beganNs = System.nanoTime();
       switchOff(node, level);
       Duration proof = Duration.ofNanos(System.nanoTime() - beganNs);
-      if (member && membership.staysMember(node, leavingTime())) {
+      if (member && membership.staysMember(node, checker.detectionTime())) {
         throw survived(node, level);
       }
       Duration left = Duration.ofNanos(System.nanoTime() - beganNs);
@@ -144,11 +140,6 @@ public final class NodePower {
                       ? "still reports 'on'"
                       : "failed: " + result.detail()));
     }
-  }
-
-  private Duration leavingTime() throws IOException {
-    boolean onlyNodesVote = new ProfileFiles(files).ring().majorityVotes();
-    return checker.detectionTime().plus(onlyNodesVote ? Duration.ZERO : QDEVICE_SYNC);
   }
 
   private IOException survived(NodeName node, List<FenceSwitch> level)
