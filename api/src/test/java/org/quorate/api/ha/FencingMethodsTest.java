@@ -136,6 +136,23 @@ class FencingMethodsTest extends HaStory {
   }
 
   @Test
+  void anOutletOfAnUnknownNodeDisablesTheOutletsOfItsPriority() throws IOException {
+    write("corosync.conf", "nodelist {\n node {\n name: node2\n }\n}\n");
+    write("ha/fence.cfg", DEVICES.replace("node=node2 plug=2", "node=nod2 plug=2"));
+    assertThat(resources.files().fence().of(NODE2))
+        .extracting(FenceSwitch::name)
+        .containsExactly("bmc");
+    assertThat(call(Verb.GET, "/cluster/ha/status/current", Map.of()))
+        .asString()
+        .contains("there is no node 'nod2'");
+
+    resources.files().tree().directories("nodes/nod2");
+    assertThat(resources.files().fence().of(NODE2)).as("a removed node is no typo").hasSize(2);
+    write("ha/fence.cfg", DEVICES.replace("bmc node=node2", "bmc:2 node=node9"));
+    assertThat(resources.files().fence().of(NODE2)).as("a BMC is no power supply").hasSize(2);
+  }
+
+  @Test
   void aTestNamesTheCipherThatWorks() throws IOException {
     cipher = "3";
     assertThat(column(post("test", Map.of()), "cipher")).containsExactly(3, "", "");

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.quorate.model.NodeName;
 
 /**
@@ -81,6 +82,14 @@ public record FenceConfig(
    * power supplies proves nothing.
    */
   public static FenceConfig parse(String text) {
+    return parse(text, node -> true);
+  }
+
+  /**
+   * The same for a cluster: an outlet of an unknown node may be any node's other power supply, so
+   * all outlets with its priority are disabled.
+   */
+  public static FenceConfig parse(String text, Predicate<NodeName> known) {
     if (text.length() > MAX_CHARS) {
       return new FenceConfig(
           Map.of(), List.of(new Problem(1, "the file is over " + MAX_CHARS + " characters")));
@@ -90,7 +99,7 @@ public record FenceConfig(
     for (String line : text.split("\n", -1)) {
       reader.line(++number, line.strip());
     }
-    return reader.result();
+    return reader.result(known);
   }
 
   /** The same with one switch more for a node. */

@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,7 +54,7 @@ final class FenceReader {
   /** The priorities that device lines name, also lines that cannot be used. */
   private final Map<String, OptionalInt> devicePriorities = new HashMap<>();
 
-  /** The devices of {@code connect} lines whose node cannot be read. */
+  /** The devices of {@code connect} lines whose node cannot be read or does not exist. */
   private final List<Name> withoutNode = new ArrayList<>();
 
   /** The settings of the {@code options} lines read so far; the key is empty for the cluster. */
@@ -238,12 +239,15 @@ final class FenceReader {
     return entries;
   }
 
-  FenceConfig result() {
+  FenceConfig result(Predicate<NodeName> known) {
     Map<SwitchTarget, List<Connection>> byTarget = new LinkedHashMap<>();
     for (Connection connection : connections) {
       if (devices.containsKey(connection.device())) {
         FenceSwitch one = join(connection);
         SwitchTarget.falseOff(one).ifPresent(why -> refuse(connection, why));
+        if (!known.test(connection.node()) && SwitchTarget.of(one).isOutlet()) {
+          refuseUnknownNode(connection);
+        }
         byTarget.computeIfAbsent(SwitchTarget.of(one), first -> new ArrayList<>()).add(connection);
       } else if (disabled.add(connection.device())) {
         problems.add(
@@ -284,6 +288,15 @@ final class FenceReader {
                               Quoted.of(switchName(other)),
                               other.node())));
     }
+  }
+
+  private void refuseUnknownNode(Connection connection) {
+    withoutNode.add(new Name(connection.device(), connection.priority()));
+    problems.add(
+        new FenceConfig.Problem(
+            connection.line(),
+            "there is no node '%s': correct or remove the line; all outlets with this priority are disabled"
+                .formatted(connection.node())));
   }
 
   private void refuse(Connection connection, String why) {

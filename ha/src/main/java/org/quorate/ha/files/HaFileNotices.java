@@ -35,12 +35,7 @@ public final class HaFileNotices {
     readers.put(OrderFile.PATH, text -> OrderFile.parse(text).problems());
     readers.put(Sites.PATH, text -> Sites.parse(text).problems());
     readers.put(ProbesFile.PATH, text -> ProbesFile.parse(text).problems());
-    readers.put(
-        HaFiles.FENCE,
-        text ->
-            FenceConfig.parse(text).problems().stream()
-                .map(problem -> new FileNotice(HaFiles.FENCE, problem.line(), problem.reason()))
-                .toList());
+    readers.put(HaFiles.FENCE, text -> List.of()); // its problems depend on other files too
   }
 
   /** In the order of the files' names, {@code ha/resources.cfg} first. */
@@ -53,6 +48,11 @@ public final class HaFileNotices {
       if (file != null) {
         add(notices, reader.getKey(), file);
         notices.addAll(reader.getValue().apply(file.text()));
+      }
+      if (reader.getKey().equals(HaFiles.FENCE)) {
+        for (FenceConfig.Problem problem : files.fence().problems()) {
+          notices.add(new FileNotice(HaFiles.FENCE, problem.line(), problem.reason()));
+        }
       }
     }
     refusal(notices, HaFiles.DATACENTER, new PlacementFiles(files)::settings);

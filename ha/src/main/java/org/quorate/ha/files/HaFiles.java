@@ -2,12 +2,16 @@ package org.quorate.ha.files;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.ha.CommandBatch;
 import org.quorate.ha.lrm.LrmReading;
@@ -173,7 +177,22 @@ public final class HaFiles {
   }
 
   public FenceConfig fence() throws IOException {
-    return tree.read(FENCE).map(FenceConfig::parse).orElseGet(FenceConfig::empty);
+    Optional<String> text = tree.read(FENCE);
+    return text.isEmpty() ? FenceConfig.empty() : FenceConfig.parse(text.get(), knownNodes());
+  }
+
+  /** The cluster's nodes, and former ones whose directory remains; any name without a cluster. */
+  private Predicate<NodeName> knownNodes() throws IOException {
+    Set<String> names = new HashSet<>();
+    ConfSettings.of(tree.read("corosync.conf").orElse(""))
+        .section("nodelist")
+        .sections("node")
+        .forEach(node -> node.get("name").ifPresent(names::add));
+    if (names.isEmpty()) {
+      return node -> true;
+    }
+    names.addAll(tree.list("nodes"));
+    return node -> names.contains(node.value());
   }
 
   public ProbesFile probes() throws IOException {
