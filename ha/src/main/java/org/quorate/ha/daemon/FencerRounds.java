@@ -203,12 +203,14 @@ final class FencerRounds implements Rounds.Round {
     Optional<LrmStatus> status =
         new Reader(once).read(HaFiles.lrmPath(lost), () -> node.files().lrmStatus(lost));
     if (status != null) {
+      LedgerFile.Proven proof = proof(lost);
       told.put(
           lost,
           new Fencer.Told(
               status.map(LrmStatus::promise).orElse(OptionalLong.empty()),
               status.filter(LrmStatus::unguarded).isPresent(),
-              provenWith(lost),
+              proof == null ? null : proof.locks(),
+              proof == null ? 0 : proof.wallMs(),
               reach,
               beganMs));
       readDisks(lost, status);
@@ -259,10 +261,10 @@ final class FencerRounds implements Rounds.Round {
   }
 
   /** A ledger that cannot be read tells of no proof. */
-  private @Nullable Set<String> provenWith(NodeName lost) {
+  private LedgerFile.@Nullable Proven proof(NodeName lost) {
     LedgerFile ledger =
         new Reader(once).read(LedgerFile.path(lost), () -> node.files().ledger(lost));
-    return ledger == null || ledger.proven() == null ? null : ledger.proven().locks();
+    return ledger == null ? null : ledger.proven();
   }
 
   /** The manager lock and their agent locks, as far as lost nodes hold them. */

@@ -42,7 +42,8 @@ import org.quorate.model.config.Sites;
  * <p>Once a node is proven off, nobody cuts its power again for the same loss, whoever proved it: a
  * device that says "on" later tells of a node that boots. The proof is in the ledger that all nodes
  * share, with the locks the node held; they tell one loss from the next. Of a node without locks it
- * counts for those who read the ledger before, in the same absence, and found no proof there.
+ * counts for those who read the ledger before, in the same absence, and found no proof or another
+ * one there.
  */
 public final class FencingDuty {
   private FencingDuty() {}
@@ -150,7 +151,7 @@ public final class FencingDuty {
    * @param aloneSinceMs since when this node has had no quorum; empty while it has
    * @param gatheringUntilMs before this nobody is fenced
    * @param proven digests of the locks of nodes that this node proved off, until they are members
-   * @param unproven absent nodes of which the shared ledger told no proof at first
+   * @param firstProofs the {@link Loss#proof} of each absent node when its ledger was first read
    */
   public record Memory(
       Map<NodeName, Long> lostSinceMs,
@@ -158,22 +159,24 @@ public final class FencingDuty {
       OptionalLong aloneSinceMs,
       long gatheringUntilMs,
       Map<NodeName, Set<String>> proven,
-      Set<NodeName> unproven) {
+      Map<NodeName, OptionalLong> firstProofs) {
     public Memory {
       lostSinceMs = Map.copyOf(lostSinceMs);
       leased = Set.copyOf(leased);
       proven = Map.copyOf(proven);
-      unproven = Set.copyOf(unproven);
+      firstProofs = Map.copyOf(firstProofs);
     }
 
     public static Memory initial() {
       return new Memory(
-          Map.of(), Set.of(), OptionalLong.empty(), Long.MIN_VALUE, Map.of(), Set.of());
+          Map.of(), Set.of(), OptionalLong.empty(), Long.MIN_VALUE, Map.of(), Map.of());
     }
 
     /** A node without locks leaves nothing by which one loss could be told from the next. */
     private boolean sawTheProofCome(NodeName lost, Loss loss) {
-      return loss.locks().isEmpty() && loss.provenWith() != null && unproven.contains(lost);
+      return loss.locks().isEmpty()
+          && loss.proof().isPresent()
+          && !loss.proof().equals(firstProofs.getOrDefault(lost, loss.proof()));
     }
 
     private long gatheringUntilMs(boolean quorate, long nowMs) {
@@ -265,7 +268,7 @@ public final class FencingDuty {
             alone,
             gatheringUntil,
             proven,
-            now.quorate() ? unproven(memory, now, lostSince.keySet()) : Set.of()),
+            now.quorate() ? firstProofs(memory, now, lostSince.keySet()) : Map.of()),
         onDuty,
         toSwitchOff,
         needed,
@@ -287,13 +290,17 @@ public final class FencingDuty {
     return proven;
   }
 
-  private static Set<NodeName> unproven(Memory memory, Situation now, Set<NodeName> lost) {
-    Set<NodeName> unproven = new TreeSet<>(lost);
-    unproven.removeIf(
-        node ->
-            !memory.unproven().contains(node)
-                && !(now.loss(node).ledgerRead() && now.loss(node).provenWith() == null));
-    return unproven;
+  private static Map<NodeName, OptionalLong> firstProofs(
+      Memory memory, Situation now, Set<NodeName> lost) {
+    Map<NodeName, OptionalLong> first = new HashMap<>(memory.firstProofs());
+    first.keySet().retainAll(lost);
+    for (NodeName node : lost) {
+      Loss loss = now.loss(node);
+      if (loss.ledgerRead() && (loss.proof().isEmpty() || !first.containsKey(node))) {
+        first.put(node, loss.proof());
+      }
+    }
+    return first;
   }
 
   /** What a member's loss will mean is decided while it is one. */

@@ -1,6 +1,7 @@
 package org.quorate.ha.fencing;
 
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.LockName;
@@ -15,13 +16,15 @@ import org.quorate.ha.LockName;
  * @param ledgerRead whether the ledger that all nodes share was read since the loss
  * @param provenWith digests of the locks that it held when it was proven off, by that ledger; null
  *     = nobody proved it
+ * @param provenAtMs that proof's wall clock; it only tells one proof from another
  */
 public record Loss(
     Map<LockName, String> locks,
     boolean unguarded,
     boolean provenHere,
     boolean ledgerRead,
-    @Nullable Set<String> provenWith) {
+    @Nullable Set<String> provenWith,
+    long provenAtMs) {
   /** In place of a digest when a lock cannot be read: nobody has seen it so before. */
   public static final String UNKNOWN_DIGEST = "";
 
@@ -30,6 +33,21 @@ public record Loss(
   public Loss {
     locks = Map.copyOf(locks);
     provenWith = provenWith == null ? null : Set.copyOf(provenWith);
+  }
+
+  /** For a proof that is never repeated. */
+  public Loss(
+      Map<LockName, String> locks,
+      boolean unguarded,
+      boolean provenHere,
+      boolean ledgerRead,
+      @Nullable Set<String> provenWith) {
+    this(locks, unguarded, provenHere, ledgerRead, provenWith, 0);
+  }
+
+  /** Identifies the shared ledger's proof; empty if it has none. */
+  OptionalLong proof() {
+    return provenWith == null ? OptionalLong.empty() : OptionalLong.of(provenAtMs);
   }
 
   /** Whether it is proven off, by whomever, and did nothing since. */

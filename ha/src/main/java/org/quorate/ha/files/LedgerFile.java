@@ -89,10 +89,13 @@ public record LedgerFile(
     return new LedgerFile(node, union(open, List.of(entry)), proven, history);
   }
 
-  /** This file with a proof that no ledger holds, unless it has one for these locks. */
+  /**
+   * This file with a proof that no ledger holds, unless it has one for these locks. Without locks
+   * an older proof may be of an earlier loss, so it is replaced.
+   */
   public LedgerFile proven(Proof proof, long wallMs, String by, Set<String> locks) {
     Proven fresh = new Proven(proof.label(), wallMs, sinceFirstEntry(wallMs), by, locks);
-    boolean known = proven != null && proven.locks().containsAll(locks);
+    boolean known = proven != null && !locks.isEmpty() && proven.locks().containsAll(locks);
     return known ? this : new LedgerFile(node, open, fresh, history);
   }
 

@@ -156,6 +156,13 @@ final class FakeCluster implements AutoCloseable {
     daemons.values().forEach(HaNode::membership);
   }
 
+  /** All locks have outlived their lifetime. */
+  void dropLocks() {
+    synchronized (locks) {
+      locks.clear();
+    }
+  }
+
   void powerOn(int id) {
     alive.add(id);
     start(id);
@@ -179,6 +186,9 @@ final class FakeCluster implements AutoCloseable {
   /** Runs when a guest is asked to shut down; the guest ends when it returns. */
   volatile Runnable beforeStop = () -> {};
 
+  /** The cluster log. */
+  final ConcurrentLinkedQueue<String> log = new ConcurrentLinkedQueue<>();
+
   /** The status values, by node and key. */
   private final Map<String, String> published = new ConcurrentHashMap<>();
 
@@ -187,6 +197,11 @@ final class FakeCluster implements AutoCloseable {
       @Override
       public Optional<ClusterInfo> info() {
         return FakeCluster.this.info(id);
+      }
+
+      @Override
+      public void log(String line) {
+        log.add(line);
       }
 
       @Override

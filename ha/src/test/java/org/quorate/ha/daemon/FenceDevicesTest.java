@@ -204,6 +204,28 @@ class FenceDevicesTest {
   }
 
   @Test
+  void aRepeatedConfirmationCountsForDaemonsThatMissedTheFirst() throws Exception {
+    write("ha/fence.cfg", "");
+    write("quorate.cfg", "ha: watchdog=none\n");
+    startAll();
+    List.of(2, 3).forEach(cluster::killDaemon);
+    cluster.cutPower(1);
+    cluster.dropLocks();
+    cluster.control(3).power().confirm(NODE1, "root@pam");
+    List.of(2, 3).forEach(cluster::start);
+    until("there is a new master", () -> !NODE1.equals(files.managerStatus().masterNode()));
+    await().during(Duration.ofSeconds(2)).until(cluster.running::isEmpty);
+
+    until(
+        "vm:100 runs again",
+        () -> {
+          cluster.control(3).power().confirm(NODE1, "root@pam");
+          List.of(2, 3).forEach(id -> cluster.daemon(id).changed(LedgerFile.path(NODE1)));
+          return cluster.running.containsKey(VM);
+        });
+  }
+
+  @Test
   void aSwitchIsCheckedAgainAfterAnEditANewPasswordAReturnAndADay() throws Exception {
     startVerified();
     write("ha/fence.cfg", PDU.replace("plug=12", "plug=13"));

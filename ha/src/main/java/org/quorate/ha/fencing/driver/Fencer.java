@@ -61,6 +61,7 @@ public final class Fencer implements AutoCloseable {
    * @param victimEndMs how long it may act, by its own promise
    * @param unguarded without end: it may run services on and nobody resets it
    * @param provenWith see {@link Loss}
+   * @param provenAtMs see {@link Loss}
    * @param reach whether links reached it when it was missed
    * @param readAtMs when reading began, on the ledgers' clock
    */
@@ -68,6 +69,7 @@ public final class Fencer implements AutoCloseable {
       OptionalLong victimEndMs,
       boolean unguarded,
       @Nullable Set<String> provenWith,
+      long provenAtMs,
       Reach reach,
       long readAtMs) {}
 
@@ -304,7 +306,8 @@ public final class Fencer implements AutoCloseable {
               told != null && told.unguarded(),
               provenHere().contains(node),
               told != null,
-              told == null ? null : told.provenWith()));
+              told == null ? null : told.provenWith(),
+              told == null ? 0 : told.provenAtMs()));
     }
     return losses;
   }
