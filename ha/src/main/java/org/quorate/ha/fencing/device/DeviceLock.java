@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * against other nodes. For one thread at a time.
  *
  * <p>It only avoids refused logins; no proof rests on it. So it is taken from a holder that is lost
- * or silent, and a device is used without it where it cannot be had, as without quorum.
+ * or silent, and a device is used without it where it cannot be had in time, or without quorum.
  */
 final class DeviceLock {
   private static final Logger LOG = LoggerFactory.getLogger(DeviceLock.class);
@@ -37,6 +37,7 @@ final class DeviceLock {
   private final Membership membership;
   private final Path file;
   private final String path;
+  private final Duration waitMax;
 
   /** Holds the local lock; null while that is not held. */
   private @Nullable FileChannel local;
@@ -44,7 +45,12 @@ final class DeviceLock {
   /** Whether the cluster lock was taken and not yet released. */
   private boolean inCluster;
 
-  DeviceLock(LockStore store, Membership membership, Path run, String controllerId) {
+  /**
+   * @param waitMax for the local and the cluster lock together
+   */
+  DeviceLock(
+      LockStore store, Membership membership, Path run, String controllerId, Duration waitMax) {
+    this.waitMax = waitMax;
     this.store = store;
     this.membership = membership;
     this.file = run.resolve("fence-device-" + controllerId + ".lock");
@@ -53,24 +59,25 @@ final class DeviceLock {
 
   /** Returns when the device may be used, or the wait was cancelled. Release it either way. */
   void acquire(BooleanSupplier cancelled) throws InterruptedException {
+    long deadline = System.nanoTime() + waitMax.toNanos();
     try {
-      acquireLocally(cancelled);
+      acquireLocally(cancelled, deadline);
     } catch (IOException failed) {
       LOG.warn("cannot lock {}, going on without: {}", file, failed.getMessage());
     }
     try {
-      acquireInCluster(cancelled);
+      acquireInCluster(cancelled, deadline);
     } catch (IOException failed) {
       LOG.warn("cannot take {}, going on without: {}", path, failed.getMessage());
     }
   }
 
-  private void acquireLocally(BooleanSupplier cancelled) throws IOException, InterruptedException {
+  private void acquireLocally(BooleanSupplier cancelled, long deadline)
+      throws IOException, InterruptedException {
     Files.createDirectories(file.toAbsolutePath().getParent());
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     local = channel;
-    long deadline = System.nanoTime() + DeviceQueue.LOCAL_WAIT_MAX.toNanos();
     while (!tryLock(channel) && !cancelled.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
         throw new IOException("another process of this node does not release it");
@@ -87,7 +94,7 @@ final class DeviceLock {
     }
   }
 
-  private void acquireInCluster(BooleanSupplier cancelled)
+  private void acquireInCluster(BooleanSupplier cancelled, long deadline)
       throws IOException, InterruptedException {
     LockStore.Owner seen = null;
     long seenNs = 0;
@@ -95,6 +102,9 @@ final class DeviceLock {
       ClusterInfo info = membership.quorate().orElse(null);
       if (info == null) {
         return;
+      }
+      if (seen != null && System.nanoTime() - deadline > 0) {
+        throw new IOException("the node with id " + seen.nodeid() + " does not release it");
       }
       Optional<LockStore.Owner> holder = store.owner(path);
       if (holder.isEmpty()) {

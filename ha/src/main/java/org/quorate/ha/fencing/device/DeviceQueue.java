@@ -25,8 +25,8 @@ import org.quorate.ha.locks.LockStore;
  * when its turn has come.
  */
 public final class DeviceQueue {
-  /** Longer than a run of an agent: a process that holds a device for longer is stopped. */
-  static final Duration LOCAL_WAIT_MAX = Duration.ofSeconds(90);
+  /** Longer than a run of an agent: after this a device is used although another holds it. */
+  private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(90);
 
   /** A killed agent ends within moments; a runner that is later has failed. */
   private static final Duration END_MAX = Duration.ofSeconds(5);
@@ -130,7 +130,8 @@ public final class DeviceQueue {
       throws InterruptedException {
     Line line =
         lines.computeIfAbsent(
-            device.controllerId(), id -> new Line(new DeviceLock(store, membership, run, id)));
+            device.controllerId(),
+            id -> new Line(new DeviceLock(store, membership, run, id, LOCK_WAIT_MAX)));
     line.permit.acquire();
     try {
       if (!line.held || System.nanoTime() - line.acquiredNs > DeviceLock.REFRESH.toNanos()) {
