@@ -10,6 +10,7 @@ import java.util.Set;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.ha.LockName;
 import org.quorate.ha.files.ClusterShutdownMark;
+import org.quorate.ha.files.OperatorOff;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.lrm.Job;
@@ -77,6 +78,9 @@ final class NodeShutdown {
   /** What the other nodes are told. */
   private Phase phase = Phase.STOPPING;
 
+  /** Whether the node is to stay off; set when the shutdown begins. */
+  private boolean powersOff;
+
   /** When this node last had quorum, or the shutdown began. */
   private long quorateMs;
 
@@ -100,7 +104,9 @@ final class NodeShutdown {
 
   /** Returns whether the watchdog is closed. */
   boolean run(ShutdownRequest request) throws InterruptedException {
+    powersOff = request.kind() == ShutdownRequest.Kind.POWER_OFF_NODE;
     peers.announce(phase);
+    markPowerOff();
     endManagers(request);
     if (!peers.managerStatus().leavesAlone()) { // else they are among the other guests
       shutDownRemaining();
@@ -280,7 +286,23 @@ final class NodeShutdown {
   private void pause() throws InterruptedException {
     peers.announce(phase);
     host.extendTimeout();
+    markPowerOff();
     Thread.sleep(POLL);
+  }
+
+  /**
+   * Keeps {@code power-on} from starting this node if it is fenced on its way down. Repeated, since
+   * the mark is removed whenever the node regains quorum.
+   */
+  private void markPowerOff() {
+    OperatorOff mark = new OperatorOff(node.files());
+    try {
+      if (powersOff && node.quorate() && !mark.isSet(node.self())) {
+        mark.set(node.self(), "poweroff");
+      }
+    } catch (IOException failed) {
+      LOG.debug("cannot record the poweroff yet: {}", failed.getMessage());
+    }
   }
 
   private long nowMs() {

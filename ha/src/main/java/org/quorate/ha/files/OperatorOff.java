@@ -4,8 +4,9 @@ import java.io.IOException;
 import org.quorate.model.NodeName;
 
 /**
- * {@code ha/fence-off/NODE}: an operator switched the node off or confirmed that it is off, so it
- * is not powered on automatically. Removed when an operator switches it on, or when it returns.
+ * {@code ha/fence-off/NODE}: an operator switched or powered the node off or confirmed that it is
+ * off, so it is not powered on automatically. Removed when an operator switches it on, or when it
+ * returns.
  */
 public final class OperatorOff {
   private static final String DIRECTORY = "ha/fence-off";

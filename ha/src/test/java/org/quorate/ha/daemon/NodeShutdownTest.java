@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.OperatorOff;
 import org.quorate.ha.files.Tree;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.lrm.ShutdownRequest.Kind;
@@ -142,6 +143,16 @@ class NodeShutdownTest {
       cluster.powerOn(id);
     }
     until("the guest runs again", () -> cluster.running.containsKey(VM));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MIGRATE", "FREEZE"})
+  void aNodeThatPowersOffIsMarkedToStayOffUntilItReturns(Policy policy) throws Exception {
+    OperatorOff mark = new OperatorOff(files);
+    new PowerOff(3, policy).assertItEnds();
+    assertThat(mark.isSet(FakeCluster.name(3))).isTrue();
+    cluster.powerOn(3);
+    until("the mark is removed", () -> !mark.isSet(FakeCluster.name(3)));
   }
 
   @Test
