@@ -220,6 +220,12 @@ final class PowerCommands {
     Duration limit =
         within.plus(detection.compareTo(WATCHDOG_MARGIN) > 0 ? detection : WATCHDOG_MARGIN);
     if (control.membership().staysMember(node, limit)) {
+      List<String> objections = rules.objections(quorate("drill " + node), node);
+      if (!objections.isEmpty()) {
+        throw ApiException.failed(
+            "%s was not reset, and the drill has no result, since a starting guest cancels it (see 'pvesh get /cluster/log'): %s"
+                .formatted(node, String.join("; ", objections)));
+      }
       throw ApiException.failed(
           "the watchdog %s did not reset %s within %d s: do not run HA guests there until another watchdog passes the drill"
               .formatted(armed.get("watchdog"), node, limit.toSeconds()));

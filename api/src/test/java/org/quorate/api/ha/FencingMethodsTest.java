@@ -153,6 +153,16 @@ class FencingMethodsTest extends HaStory {
   }
 
   @Test
+  void aWatchdogDrillThatAGuestCancelledBlamesNoWatchdog() {
+    watchdogs =
+        (node, call) -> {
+          published.put("node2 " + Published.GUESTS, "{\"101\":{\"status\":\"running\"}}");
+          return Map.of("watchdog", "softdog", "reset-within-ms", 0);
+        };
+    refused(Verb.POST, OF_NODE2 + "drill", Map.of("watchdog", "1"), "the drill has no result");
+  }
+
+  @Test
   void aTestNamesTheCipherThatWorks() throws IOException {
     cipher = "3";
     assertThat(column(post("test", Map.of()), "cipher")).containsExactly(3, "", "");

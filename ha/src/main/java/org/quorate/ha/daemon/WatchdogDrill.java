@@ -17,11 +17,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets the watchdog of a node without guests fire once, on request. The managers release their
- * locks first, so that no other node fences this one and the reset is the watchdog's own.
+ * locks first, so that no other node fences this one and the reset is the watchdog's own. A guest
+ * that appears before the reset cancels the drill, whoever started or migrated it.
  */
 final class WatchdogDrill implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("drill");
   private static final Duration LOOK = Duration.ofSeconds(1);
+
+  /** While the watchdog runs out: a guest gets no further than its firmware in this time. */
+  private static final Duration LOOK_FOR_GUESTS = Duration.ofMillis(100);
 
   /** A watchdog that is later than this has failed the drill. */
   private static final long MARGIN_MS = 15_000;
@@ -70,6 +74,9 @@ final class WatchdogDrill implements Rounds.Round {
     if (failedAtMs.isPresent() && node.monotonicMs().getAsLong() >= failedAtMs.getAsLong()) {
       giveUp();
     }
+    if (failedAtMs.isPresent() && processes.anyGuest()) {
+      end("watchdog drill cancelled: a guest was started on node " + node.self());
+    }
     OptionalLong request = requests.take();
     if (request.isPresent()) {
       Optional<String> obstacle = obstacle();
@@ -79,7 +86,7 @@ final class WatchdogDrill implements Rounds.Round {
         begin(request.getAsLong());
       }
     }
-    return LOOK;
+    return failedAtMs.isPresent() ? LOOK_FOR_GUESTS : LOOK;
   }
 
   private Optional<String> obstacle() throws IOException {
@@ -136,11 +143,16 @@ final class WatchdogDrill implements Rounds.Round {
         ("watchdog drill failed: %s did not reset node %s. HA is not safe there: choose another"
                 + " watchdog with WATCHDOG_MODULE in /etc/default/pve-ha-manager")
             .formatted(node.watchdog().state().driver(), node.self());
-    LOG.error("{}", line);
-    node.cluster().log(line);
+    end(line);
+  }
+
+  /** Disarms the watchdog before anything that may block. */
+  private void end(String line) throws IOException {
     failedAtMs = OptionalLong.empty();
     try {
       node.watchdog().endDrill();
+      LOG.error("{}", line);
+      node.cluster().log(line);
     } finally {
       daemon.restart();
     }

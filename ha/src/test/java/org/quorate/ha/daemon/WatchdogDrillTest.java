@@ -72,6 +72,20 @@ class WatchdogDrillTest implements WatchdogDrill.Daemon {
   }
 
   @Test
+  void aGuestThatStartsBeforeTheResetCancelsTheDrill() throws IOException {
+    drill(1);
+    String pidFile = directory.resolve("run/guests/101.pid").toString();
+    Process guest = new ProcessBuilder("sh", "-c", "read line", "sh", "-pidfile", pidFile).start();
+    try {
+      await().atMost(Patience.LIMIT.plusSeconds(25)).until(() -> restarted);
+    } finally {
+      guest.destroy();
+    }
+    assertThat(cluster.log).anyMatch(line -> line.contains("drill cancelled"));
+    assertThat(cluster.watchdogs).doesNotContain(1);
+  }
+
+  @Test
   void aNodeWithAGuestOrAVoteThatIsNeededRefuses() {
     assertThatThrownBy(() -> drill(2)).hasMessageContaining("node 'node2' has running guests");
     cluster.cutPower(3);
