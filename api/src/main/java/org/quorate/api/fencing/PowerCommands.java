@@ -28,6 +28,12 @@ final class PowerCommands {
   /** The node gives up a drill so long after its watchdog should have fired. */
   private static final Duration WATCHDOG_MARGIN = Duration.ofSeconds(15);
 
+  /** A BMC answers up to about three minutes after it got power. */
+  private static final Duration BMC_BOOT = Duration.ofMinutes(3);
+
+  /** Fills {@link #BMC_BOOT} with pauses of {@link FencingMethods#OFF_TIME}. */
+  private static final int BMC_RETRIES_MAX = 36;
+
   private final FenceControl control;
   private final PowerOffRules rules;
   private final FencingMethods.Watchdogs watchdogs;
@@ -58,7 +64,12 @@ final class PowerCommands {
 
   private void switchOn(NodeName node, List<FenceSwitch> switches, String failure)
       throws IOException, InterruptedException {
-    List<NodePower.Answer> answers = control.power().on(switches, () -> false);
+    boolean wasAbsent = !control.membership().isMember(node);
+    List<NodePower.Answer> answers = awaitBmcs(node, control.power().on(switches, () -> false));
+    if (wasAbsent && control.membership().isMember(node)) { // it runs, whatever its BMC says
+      List<FenceSwitch> booting = mayBeBooting(answers);
+      answers = answers.stream().filter(one -> !booting.contains(one.device())).toList();
+    }
     if (!NodePower.allOn(answers)) {
       throw ApiException.failed(
           answers.stream()
@@ -76,6 +87,38 @@ final class PowerCommands {
       control.ledger().add(node, Evidence.Kind.POWER_ON, NodePower.names(switches));
       new OperatorOff(control.files()).clear(node);
     }
+  }
+
+  /** Repeats "on" for switches that may be booting, until they answer or the node has joined. */
+  private List<NodePower.Answer> awaitBmcs(NodeName node, List<NodePower.Answer> first)
+      throws InterruptedException {
+    List<NodePower.Answer> answers = new ArrayList<>(first);
+    long deadline = System.nanoTime() + BMC_BOOT.toNanos();
+    for (int i = 0; i < BMC_RETRIES_MAX && System.nanoTime() - deadline < 0; i++) {
+      List<FenceSwitch> booting = mayBeBooting(answers);
+      if (booting.isEmpty() || control.membership().isMember(node)) {
+        break;
+      }
+      Thread.sleep(offTime);
+      answers.removeIf(one -> booting.contains(one.device()));
+      answers.addAll(control.power().on(booting, () -> control.membership().isMember(node)));
+    }
+    return answers;
+  }
+
+  /** The switches without an answer whose fallback is on: it may have just given them power. */
+  private static List<FenceSwitch> mayBeBooting(List<NodePower.Answer> answers) {
+    int lastOn =
+        answers.stream()
+            .filter(one -> one.result().said() == AgentSaid.ON)
+            .mapToInt(one -> one.device().priority())
+            .max()
+            .orElse(Integer.MIN_VALUE);
+    return answers.stream()
+        .filter(one -> one.result().said() == AgentSaid.UNKNOWN)
+        .map(NodePower.Answer::device)
+        .filter(one -> one.priority() < lastOn)
+        .toList();
   }
 
   Map<String, Object> off(NodeName node, Call call) throws IOException, InterruptedException {

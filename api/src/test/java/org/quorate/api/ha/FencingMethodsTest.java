@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.DeviceCheck.Result;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.ha.LockName;
+import org.quorate.ha.fencing.device.DeviceQueue;
 import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.OperatorOff;
@@ -150,6 +152,26 @@ class FencingMethodsTest extends HaStory {
     assertThat(resources.files().fence().of(NODE2)).as("a removed node is no typo").hasSize(2);
     write("ha/fence.cfg", DEVICES.replace("bmc node=node2", "bmc:2 node=node9"));
     assertThat(resources.files().fence().of(NODE2)).as("a BMC is no power supply").hasSize(2);
+  }
+
+  @Test
+  void onWaitsForABmcThatBootsAfterItsOutletsCameOn() {
+    offline.add("node2");
+    DeviceQueue.Runner rack = agents;
+    AtomicInteger booting = new AtomicInteger(3);
+    silent.add("bmc");
+    agents =
+        (device, action, timeout, end) -> {
+          if (device.name().equals("bmc") && booting.getAndDecrement() == 0) {
+            silent.clear();
+          }
+          return rack.start(device, action, timeout, end);
+        };
+    assertThat(row(post("on", Map.of()))).containsEntry("power", "on");
+    assertThat(switched).containsExactly("pdu/1 ON", "pdu/2 ON", "bmc ON");
+
+    silent.add("bmc");
+    refused(Verb.POST, OF_NODE2 + "on", Map.of(), "'bmc' failed: no reply");
   }
 
   @Test
