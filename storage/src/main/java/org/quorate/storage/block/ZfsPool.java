@@ -37,7 +37,7 @@ final class ZfsPool implements Pool {
   public SortedMap<String, Cut> volumes() throws IOException {
     SortedMap<String, Cut> volumes = new TreeMap<>();
     String listed =
-        programs.run(
+        query(
             List.of(
                 "zfs",
                 "list",
@@ -60,6 +60,10 @@ final class ZfsPool implements Pool {
                     row[0].substring(dataset.length() + 1),
                     new Cut(new DiskSize(Long.parseLong(row[1])), origin(row[2]))));
     return volumes;
+  }
+
+  private String query(List<String> argv) throws IOException {
+    return ZfsImport.query(programs, dataset, argv);
   }
 
   private String origin(String snapshot) {
@@ -199,8 +203,7 @@ final class ZfsPool implements Pool {
   @Override
   public Storage.Space space() throws IOException {
     List<Long> figures =
-        programs
-            .run(List.of("zfs", "get", "-H", "-p", "-o", "value", "used,available", dataset))
+        query(List.of("zfs", "get", "-H", "-p", "-o", "value", "used,available", dataset))
             .lines()
             .map(Long::parseLong)
             .toList();
