@@ -55,6 +55,14 @@ public final class VolumeProbe {
 
   record Key(StorageDefinition storage, VolumeId volume, Access access) {}
 
+  /** What hangs as a whole: a storage that is redefined does not wait for its old place. */
+  record Group(StorageDefinition storage) {
+    @Override
+    public String toString() {
+      return storage.id().toString();
+    }
+  }
+
   private final Storages storages;
   private final BoundedQueries<Key, Result> queries = new BoundedQueries<>();
 
@@ -98,7 +106,7 @@ public final class VolumeProbe {
       throws IOException {
     try {
       Key key = new Key(storages.definition(volume.storage()), volume, access);
-      return queries.start(key.storage().id(), key, limit, () -> query(key));
+      return queries.start(new Group(key.storage()), key, limit, () -> query(key));
     } catch (InvalidInput notForThisNode) {
       Result refused = new Result(State.UNAVAILABLE, String.valueOf(notForThisNode.getMessage()));
       return () -> Optional.of(refused);

@@ -1,9 +1,13 @@
 package org.quorate.storage.process;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +17,9 @@ import java.util.function.Supplier;
 /**
  * Queries that may block without end, such as a stat(2) on a dead NFS mount. Each runs in a thread
  * of its own, and the caller waits only until its deadline. No query is started for a group while
- * an earlier one of that group is overdue, so polling a hung storage does not pile up threads.
+ * an earlier one of that group is overdue, so polling a hung storage does not pile up threads. A
+ * call may stay blocked after its storage is back, as on a mount that was detached, so overdue
+ * queries are abandoned at growing intervals, and one new query tries the group again.
  *
  * @param <K> identifies a query; equal keys share one answer
  * @param <V> the answer
@@ -28,12 +34,37 @@ public final class BoundedQueries<K, V> {
   /** Longer than the interval of any poller, so that a late answer is still collected. */
   private static final Duration REUSE_MAX = Duration.ofSeconds(15);
 
+  /** Before the first new try of a hung group; longer than the limit of any caller. */
+  private static final Duration RETRY = Duration.ofSeconds(30);
+
+  /** The interval grows with each abandoned query up to this many times {@link #RETRY}. */
+  private static final int RETRY_FACTOR_MAX = 20;
+
+  /** The most threads that a group may leave blocked: more than three days of tries. */
+  private static final int ABANDONED_MAX = 512;
+
   private record Answer<V>(V value, long validUntilNanos) {}
 
   private record Query<V>(Object group, long begunNanos, CompletableFuture<Answer<V>> answer) {}
 
   /** Queries that run, and answers that are still valid; guarded by this object. */
   private final Map<K, Query<V>> queries = new HashMap<>();
+
+  /** Queries that nobody waits for any more, until they return; guarded by this object. */
+  private final List<Query<V>> abandoned = new ArrayList<>();
+
+  /** Groups that have not answered since a query was abandoned; guarded by this object. */
+  private final Set<Object> silent = new HashSet<>();
+
+  private final Duration retry;
+
+  public BoundedQueries() {
+    this(RETRY);
+  }
+
+  BoundedQueries(Duration retry) {
+    this.retry = retry;
+  }
 
   /** A query that was started or joined. */
   public interface Pending<V> {
@@ -49,10 +80,14 @@ public final class BoundedQueries<K, V> {
    */
   public synchronized Pending<V> start(Object group, K key, Duration limit, Supplier<V> work) {
     long now = System.nanoTime();
+    abandoned.removeIf(query -> query.answer().isDone());
+    silent.removeIf(hung -> abandoned.stream().noneMatch(query -> query.group().equals(hung)));
     queries.values().removeIf(query -> isStale(query, now));
+    abandonIfDue(group, now);
     Query<V> query = queries.get(key);
     if (query == null) {
-      if (queries.values().stream().anyMatch(other -> isOverdue(other, group, limit, now))) {
+      Duration patience = silent.contains(group) ? Duration.ZERO : limit;
+      if (queries.values().stream().anyMatch(other -> isOverdue(other, group, patience, now))) {
         return Optional::empty;
       }
       query = run(group, work, now);
@@ -60,6 +95,22 @@ public final class BoundedQueries<K, V> {
     }
     Query<V> joined = query;
     return () -> await(joined, limit);
+  }
+
+  private void abandonIfDue(Object group, long now) {
+    long blocked = abandoned.stream().filter(query -> query.group().equals(group)).count();
+    Duration interval = retry.multipliedBy(Math.min(blocked + 1, RETRY_FACTOR_MAX));
+    List<Query<V>> due =
+        queries.values().stream().filter(query -> isOverdue(query, group, interval, now)).toList();
+    if (!due.isEmpty() && blocked < ABANDONED_MAX) {
+      queries.values().removeAll(due);
+      abandoned.addAll(due);
+      silent.add(group);
+    }
+  }
+
+  private synchronized void answered(Object group) {
+    silent.remove(group);
   }
 
   private boolean isStale(Query<V> query, long now) {
@@ -81,6 +132,7 @@ public final class BoundedQueries<K, V> {
         CompletableFuture.supplyAsync(
             () -> {
               V value = work.get();
+              answered(group);
               long ended = System.nanoTime();
               long cost = ended - begun;
               long reuse = Math.min(REUSE_FACTOR * cost, REUSE_MAX.toNanos());

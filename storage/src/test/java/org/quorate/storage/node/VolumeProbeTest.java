@@ -3,6 +3,9 @@ package org.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.storage.Storage;
@@ -11,6 +14,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.block.BlockStorage;
 import org.quorate.storage.block.Programs;
+import org.quorate.storage.process.BoundedQueries;
 
 /** A storage that lists its volumes is usable, even if it does not report its free space. */
 class VolumeProbeTest {
@@ -42,5 +46,27 @@ class VolumeProbeTest {
             });
     assertThat(VolumeProbe.device(storage, new VolumeProbe.Key(definition, VOLUME, access)).state())
         .isEqualTo(VolumeProbe.State.USABLE);
+  }
+
+  @Test
+  void aStorageThatIsRepointedDoesNotWaitForItsOldPlace() throws Exception {
+    BoundedQueries<String, String> queries = new BoundedQueries<>();
+    CompletableFuture<String> never = new CompletableFuture<>();
+    try {
+      assertThat(queries.start(group("/old"), "old", Duration.ZERO, never::join).get()).isEmpty();
+      CompletableFuture<String> asked = new CompletableFuture<>();
+      var unused =
+          queries.start(group("/new"), "new", Duration.ZERO, () -> "" + asked.complete("asked"));
+      assertThat(asked).succeedsWithin(Duration.ofMinutes(1));
+    } finally {
+      never.complete("");
+    }
+  }
+
+  private static VolumeProbe.Group group(String path) {
+    return new VolumeProbe.Group(
+        StorageConfig.parse("dir: store\n\tpath " + path + "\n")
+            .storage(VOLUME.storage())
+            .orElseThrow());
   }
 }

@@ -25,4 +25,20 @@ class BoundedQueriesTest {
     queries.forget("a");
     assertThat(queries.start("nas", "a", LONG, () -> "again").get()).contains("again");
   }
+
+  @Test
+  void aQueryThatNeverReturnsIsAbandoned() throws Exception {
+    BoundedQueries<String, String> queries = new BoundedQueries<>(SHORT);
+    CompletableFuture<String> never = new CompletableFuture<>();
+    CompletableFuture<String> back = new CompletableFuture<>();
+    try {
+      assertThat(queries.start("nas", "a", SHORT, never::join).get()).isEmpty();
+      BoundedQueries.Pending<String> retried = queries.start("nas", "a", LONG, back::join);
+      back.complete("back");
+      assertThat(retried.get()).contains("back");
+      assertThat(queries.start("nas", "b", LONG, () -> "another").get()).contains("another");
+    } finally {
+      never.complete("");
+    }
+  }
 }
