@@ -14,7 +14,13 @@ import org.quorate.model.VmId;
  * bridge that its file does not name, and a restart of the network deletes the bridges.
  */
 public final class GuestCables {
+  /** Without guests only unused VLAN bridges need care, which can wait for this many polls. */
+  private static final int IDLE_POLLS = 30;
+
   private final Workplace at;
+
+  /** The polls since the last one that read the interfaces; guarded by this object. */
+  private int skipped;
 
   /** As it was after the last {@link #repair}; guarded by this object. */
   private Topology last = new Topology(Map.of());
@@ -24,6 +30,22 @@ public final class GuestCables {
 
   GuestCables(Workplace at) {
     this.at = at;
+  }
+
+  /**
+   * As {@link #repair}, for a caller that asks every second: while no guest runs, most calls do not
+   * read the interfaces.
+   *
+   * @return whether they were read
+   */
+  public synchronized boolean poll(Progress progress) throws IOException, InterruptedException {
+    if (at.started().isEmpty() && ++skipped < IDLE_POLLS) {
+      last = new Topology(Map.of()); // a guest that starts must not be compared with an old state
+      return false;
+    }
+    skipped = 0;
+    repair(progress);
+    return true;
   }
 
   /**
@@ -46,6 +68,7 @@ public final class GuestCables {
         complete = false; // /etc/pve may be restarting
       }
     }
+    at.taps().liftIsolation(now);
     at.taps().removeObsoleteVlans();
     last = now;
     unfinished = !complete;

@@ -37,6 +37,10 @@ public final class BootStart {
   private static final String DELAY = "startall-onboot-delay";
 
   private static final Duration RETRY = Duration.ofMillis(500);
+
+  /** Without quorum the configurations do not change, so they are read again only this seldom. */
+  private static final int WAITS_WITHOUT_QUORUM = 20;
+
   private static final Logger LOG = LoggerFactory.getLogger(BootStart.class);
 
   private final NodeGuests guests;
@@ -99,7 +103,10 @@ public final class BootStart {
   private void run(Tasks tasks) {
     try {
       while (!guests.wasShutDown() && !begun(tasks)) {
-        Thread.sleep(RETRY);
+        int waits = 0;
+        do {
+          Thread.sleep(RETRY);
+        } while (++waits < WAITS_WITHOUT_QUORUM && !guests.isQuorate());
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

@@ -36,7 +36,7 @@ final class GuestNetwork implements Progress {
       while (true) {
         Thread.sleep(PERIOD);
         try {
-          cables.repair(this);
+          cables.poll(this);
         } catch (IOException | RuntimeException again) {
           LOG.debug("cannot check the guests' network", again);
         }

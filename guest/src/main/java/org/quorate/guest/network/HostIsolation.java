@@ -3,10 +3,13 @@ package org.quorate.guest.network;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.Set;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +25,14 @@ final class HostIsolation {
 
   private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
 
+  private static final String NO_ARP_REPLIES = "8";
+
   private HostIsolation() {}
 
   /** Isolates an interface that was created for guests; call before it comes up. */
   static void apply(String name) {
     set(NET.resolve("ipv6/conf").resolve(name).resolve("disable_ipv6"), "1");
-    set(NET.resolve("ipv4/conf").resolve(name).resolve("arp_ignore"), "8");
+    set(NET.resolve("ipv4/conf").resolve(name).resolve("arp_ignore"), NO_ARP_REPLIES);
     // On an interface without an address, any reverse path filter drops all that is for the host.
     set(NET.resolve("ipv4/conf").resolve(name).resolve("rp_filter"), "1");
   }
@@ -37,14 +42,48 @@ final class HostIsolation {
    * {@code vmbr0v5} to reach the host in that VLAN.
    */
   static boolean hasAddress(String name) throws IOException {
-    NetworkInterface link = NetworkInterface.getByName(name);
-    if (link != null && link.inetAddresses().anyMatch(Inet4Address.class::isInstance)) {
-      return true;
+    return addressed().contains(name);
+  }
+
+  /** The interfaces for which {@link #hasAddress} is true. */
+  static Set<String> addressed() throws IOException {
+    Set<String> names = new HashSet<>();
+    try {
+      NetworkInterface.networkInterfaces()
+          .filter(link -> link.inetAddresses().anyMatch(Inet4Address.class::isInstance))
+          .forEach(link -> names.add(link.getName()));
+    } catch (SocketException noAddresses) {
+      log.debug("no interface has an address: {}", noAddresses.getMessage());
     }
     // Not from the JDK, which shows no IPv6 address if there was none when it started.
-    return Files.exists(IPV6_ADDRESSES)
-        && ReadLimit.DEFAULT.readLines(IPV6_ADDRESSES).stream()
-            .anyMatch(line -> line.endsWith(" " + name) && !line.startsWith("fe80"));
+    if (Files.exists(IPV6_ADDRESSES)) {
+      ReadLimit.DEFAULT.readLines(IPV6_ADDRESSES).stream()
+          .filter(line -> !line.startsWith("fe80"))
+          .forEach(line -> names.add(line.substring(line.lastIndexOf(' ') + 1)));
+    }
+    return names;
+  }
+
+  /** Gives an isolated interface the host's defaults again; any other keeps its settings. */
+  static void lift(String name) throws IOException {
+    if (get(NET.resolve("ipv4/conf").resolve(name).resolve("arp_ignore")).equals(NO_ARP_REPLIES)) {
+      restore("ipv6/conf", name, "disable_ipv6");
+      restore("ipv4/conf", name, "rp_filter");
+      restore("ipv4/conf", name, "arp_ignore");
+    }
+  }
+
+  private static void restore(String family, String name, String setting) throws IOException {
+    Path all = NET.resolve(family);
+    set(all.resolve(name).resolve(setting), get(all.resolve("default").resolve(setting)));
+  }
+
+  private static String get(Path setting) throws IOException {
+    try {
+      return ReadLimit.DEFAULT.readString(setting).strip();
+    } catch (NoSuchFileException gone) {
+      return "";
+    }
   }
 
   private static void set(Path setting, String value) {

@@ -182,6 +182,15 @@ public final class Taps {
     }
   }
 
+  /** Ends the isolation of VLAN interfaces on which the host has been given an address since. */
+  public void liftIsolation(Topology now) throws IOException {
+    for (Map.Entry<String, Topology.Link> link : now.links().entrySet()) {
+      if (link.getValue().addressed()) {
+        HostIsolation.lift(link.getKey());
+      }
+    }
+  }
+
   /**
    * Restores the connection of a running guest's card. One that somebody has plugged into another
    * bridge stays there. Call {@link #exclusively}.

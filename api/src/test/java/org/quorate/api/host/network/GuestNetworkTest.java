@@ -262,4 +262,15 @@ class GuestNetworkTest {
     startGuest();
     assertThat(run("ip", "-6", "address", "show", "dev", "vmbr0v50")).contains("2001:db8::1");
   }
+
+  @Test
+  void anAddressEndsTheIsolationOfAVlanBridge() throws Exception {
+    startGuest();
+    Path arp = Path.of("/proc/sys/net/ipv4/conf/vmbr0v50/arp_ignore");
+    assertThat(Files.readAllLines(arp)).containsExactly("8");
+    run("ip", "address", "add", "192.0.2.1/24", "dev", "vmbr0v50");
+    repair();
+    assertThat(Files.readAllLines(arp)).containsExactly("0");
+    run("ip", "address", "add", "2001:db8::1/64", "dev", "vmbr0v50", "nodad");
+  }
 }

@@ -1,0 +1,27 @@
+package org.quorate.guest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.NodeName;
+import org.quorate.storage.node.Storages;
+
+/** An idle node does not read its interfaces at every poll. */
+class GuestCablesTest {
+  @Test
+  void interfacesAreNotReadWhileNoGuestRuns(@TempDir Path dir) throws Exception {
+    NodeName node = new NodeName("node1");
+    Files.createDirectories(dir.resolve("run"));
+    GuestCables cables =
+        new Guests(
+                GuestSettings.of(node, dir.resolve("pve"), dir.resolve("run")),
+                new Storages(dir.resolve("pve/storage.cfg"), node))
+            .cables();
+    for (int poll = 0; poll < 20; poll++) {
+      assertThat(cables.poll(Progress.SILENT)).isFalse();
+    }
+  }
+}
