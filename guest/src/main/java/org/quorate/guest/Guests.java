@@ -18,6 +18,7 @@ import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.files.LocalLocks;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.start.BootQueue;
 import org.quorate.model.InvalidInput;
@@ -553,7 +554,19 @@ public final class Guests {
   public void handOver(VmId vmid, NodeName target, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
     Terms terms = new Terms(0, Terms.DOWNTIME_MS, Optional.empty());
-    new StoppedMove(at, conditions, cluster).run(vmid, target, terms, ignoreLock, progress);
+    new StoppedMove(at, conditions, cluster, false).run(vmid, target, terms, ignoreLock, progress);
+  }
+
+  /** As {@link #handOver}; refuses if the guest would get other volumes than it has here. */
+  public void handOverForHa(VmId vmid, NodeName target, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    Terms terms = new Terms(0, Terms.DOWNTIME_MS, Optional.empty());
+    new StoppedMove(at, conditions, cluster, true).run(vmid, target, terms, ignoreLock, progress);
+  }
+
+  /** What this node has under the name of a volume of any node's guest; empty if nothing. */
+  public Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
+    return new FoundVolumes(at).find(vmid, volume);
   }
 
   /**
@@ -562,7 +575,7 @@ public final class Guests {
    */
   public void move(VmId vmid, NodeName target, Terms terms, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
-    new StoppedMove(at, conditions, cluster)
+    new StoppedMove(at, conditions, cluster, false)
         .run(vmid, target, terms.withLocalDisks(terms.storages()), ignoreLock, progress);
   }
 

@@ -2,37 +2,53 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeProbe;
 
 /**
  * Moves a stopped guest whose node lacks some of its local disks to the node that has them, as
  * after its configuration was moved without them. Local disks that are here are copied as usual.
+ *
+ * <p>A volume of the same name may hold old data. One that is known to be a copy is refused; any
+ * other is described in the task, for an administrator to judge.
+ *
+ * @param forHa whether the HA manager asks, which cannot judge that
  */
-record MoveToDisks(Workplace at, MigrationConditions conditions, Cluster cluster) {
+record MoveToDisks(Workplace at, MigrationConditions conditions, Cluster cluster, boolean forHa) {
   /** A person waits, and a local storage that takes longer counts as having the disk. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** Block storages round a volume up, at most to an extent of LVM's default size. */
+  private static final long ROUNDING_BYTES = 4 << 20;
 
   /**
    * Call with the guest's lock held.
    *
    * @return false if this node has all of the guest's disks: then nothing was done
-   * @throws Refused if the target lacks one of the missing disks too
+   * @throws Refused if the target lacks one of the missing disks too, or has only a copy of it
    */
   boolean run(VmId vmid, VmConfig config, NodeName target, Terms terms, Progress progress)
       throws IOException, InterruptedException {
@@ -46,7 +62,24 @@ record MoveToDisks(Workplace at, MigrationConditions conditions, Cluster cluster
     if (disks.isEmpty() || conditions.syncsReplica(vmid, config, target)) {
       return false;
     }
+    if (forHa) {
+      throw new Refused(
+          ("cannot migrate VM %s: disk %s ('%s') is not on node '%s', and HA does not take a volume"
+                  + " of that name on another node for it. Mount its storage here, or run"
+                  + " 'ha-manager set vm:%s --state ignored' and migrate the VM to the node that"
+                  + " has the disk")
+              .formatted(
+                  vmid,
+                  disks.getFirst().key(),
+                  disks.getFirst().volume().orElseThrow(),
+                  at.settings().node(),
+                  vmid));
+    }
     requireOnTarget(vmid, disks, target);
+    List<String> taken = new ArrayList<>();
+    for (Drive disk : disks) {
+      taken.add(describe(disk, target, requireOriginal(vmid, disk, target)));
+    }
     local.removeAll(absent);
     boolean copies = !local.stream().allMatch(Drive::isSeedVolume);
     VmConfig rest = without(config, copies ? absent : union(absent, local), !copies);
@@ -55,11 +88,8 @@ record MoveToDisks(Workplace at, MigrationConditions conditions, Cluster cluster
     } else {
       conditions.requireReachableDisks(vmid, rest, target);
     }
-    for (Drive disk : disks) {
-      progress.line(
-          "%s: '%s' is on node '%s' and not on this one: it is not copied"
-              .formatted(disk.key(), disk.volume().orElseThrow(), target));
-    }
+    taken.forEach(progress::line);
+    warnOfMounts(disks, progress);
     if (copies) {
       Set<String> keys = away.stream().map(Drive::key).collect(Collectors.toSet());
       new StoppedCopy(at, cluster, new CopiedDisks(at, terms.storages(), keys), terms)
@@ -115,6 +145,76 @@ record MoveToDisks(Workplace at, MigrationConditions conditions, Cluster cluster
         }
       }
     }
+  }
+
+  private FoundVolume requireOriginal(VmId vmid, Drive disk, NodeName target) throws IOException {
+    VolumeId volume = disk.volume().orElseThrow();
+    String subject =
+        "cannot migrate VM %s: disk %s ('%s') is not on node '%s', "
+            .formatted(vmid, disk.key(), volume, at.settings().node());
+    String remedy =
+        ". Check that storage '%s' is mounted here, or migrate the VM to the node that has the disk"
+            .formatted(volume.storage());
+    FoundVolume found =
+        cluster
+            .target(target)
+            .findVolume(vmid, volume)
+            .orElseThrow(() -> new Refused(subject + "nor on node '" + target + "'" + remedy));
+    String there = subject + "and the volume of that name on node '" + target + "' ";
+    if (found.copy().isPresent()) {
+      throw new Refused(there + "is " + found.copy().get() + ", which may hold old data" + remedy);
+    }
+    Optional<DiskSize> size = disk.properties().get("size").map(DiskSize::parse);
+    // The size of firmware state is nominal.
+    boolean nominal = disk.key().matches("efidisk0|tpmstate0");
+    if (size.isPresent() && !nominal && !hasSize(volume, found, size.get())) {
+      throw new Refused(there + "has size " + found.size() + " instead of " + size.get() + remedy);
+    }
+    return found;
+  }
+
+  private boolean hasSize(VolumeId volume, FoundVolume found, DiskSize size) throws IOException {
+    boolean file = storage(volume).isDirectory();
+    long excess = found.size().bytes() - size.bytes();
+    return excess == 0 || (!file && excess > 0 && excess < ROUNDING_BYTES);
+  }
+
+  private static String describe(Drive disk, NodeName target, FoundVolume found) {
+    return ("%s: '%s' is on node '%s' and not on this one: it is not copied, and the VM continues"
+            + " on that volume (size %s, last change %s)")
+        .formatted(
+            disk.key(),
+            disk.volume().orElseThrow(),
+            target,
+            found.size(),
+            found
+                .changed()
+                .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
+                .orElse("not recorded by its storage"));
+  }
+
+  /** An empty mount point cannot be told from a storage without the disk. */
+  private void warnOfMounts(List<Drive> disks, Progress progress) throws IOException {
+    Set<String> unsure = new TreeSet<>();
+    for (Drive disk : disks) {
+      StorageDefinition storage = storage(disk.volume().orElseThrow());
+      if (storage.isDirectory()
+          && storage.refusal(at.settings().node()).isEmpty()
+          && storage.option("is_mountpoint").filter(value -> !Flag.isOff(value)).isEmpty()) {
+        unsure.add(storage.id().toString());
+      }
+    }
+    for (String storage : unsure) {
+      // A line and no warning of the task: clients take a task with warnings for one that failed.
+      progress.line(
+          ("WARN: storage '%s' has no 'is_mountpoint'. If it is only unmounted on node '%s', the"
+                  + " VM's current data is there: check the last change before you start the VM")
+              .formatted(storage, at.settings().node()));
+    }
+  }
+
+  private StorageDefinition storage(VolumeId volume) throws IOException {
+    return at.storages().config().storage(volume.storage()).orElseThrow();
   }
 
   private static Set<VolumeId> union(Set<VolumeId> one, Set<VolumeId> other) {

@@ -8,8 +8,12 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
-/** Gives stopped guests to other nodes. */
-record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster) {
+/**
+ * Gives stopped guests to other nodes.
+ *
+ * @param forHa whether the HA manager asks, and no administrator reads the task's log
+ */
+record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster, boolean forHa) {
   /** As {@link Guests#move}; disks are copied when the terms say so. */
   void run(VmId vmid, NodeName target, Terms terms, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
@@ -23,7 +27,8 @@ record StoppedMove(Workplace at, MigrationConditions conditions, Cluster cluster
         new IncompleteFailover(at).handOver(vmid, target, progress);
         return;
       }
-      if (!new MoveToDisks(at, conditions, cluster).run(vmid, config, target, terms, progress)) {
+      if (!new MoveToDisks(at, conditions, cluster, forHa)
+          .run(vmid, config, target, terms, progress)) {
         withDisks(vmid, config, target, terms, progress);
       }
       at.bootQueue().settle(vmid);

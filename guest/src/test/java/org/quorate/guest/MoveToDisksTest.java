@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 
 /** A guest whose configuration came to a node without its local disks can go back to them. */
 class MoveToDisksTest extends TwoNodes {
@@ -90,6 +93,71 @@ class MoveToDisksTest extends TwoNodes {
     assertThatThrownBy(() -> destination.move(LOST, NODE3, TERMS, false, progress))
         .hasMessageContaining("disk virtio0")
         .hasMessageContaining("is not on node 'node2', nor on node 'node3'");
+    assertThat(file(NODE2)).exists();
+  }
+
+  private VolumeId disk() throws Exception {
+    return CopiedDisks.volume(destination.config(LOST), "virtio0");
+  }
+
+  private GuestSettings node1() {
+    return TestedQemu.settings(NODE1, dir.resolve("pve"), dir.resolve("run1"), TestedQemu.BINARY);
+  }
+
+  private void assertRefused(String why) {
+    assertThatThrownBy(() -> destination.move(LOST, NODE1, TERMS, false, progress))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining(why);
+    assertThat(file(NODE2)).exists();
+  }
+
+  @Test
+  void theTaskSaysWhatIsTaken() throws Exception {
+    Files.setLastModifiedTime(
+        dir.resolve("own-node1/images").resolve(disk().name()),
+        FileTime.from(Instant.parse("2020-01-02T03:04:05Z")));
+    destination.move(LOST, NODE1, TERMS, false, progress);
+    assertThat(log)
+        .anyMatch(line -> line.matches("virtio0: 'own:306/.*last change 2020-01-02T03:04:05Z.*"))
+        .anyMatch(line -> line.startsWith("WARN: storage 'own' has no 'is_mountpoint'"));
+  }
+
+  @Test
+  void aVolumeOfAnotherSizeIsRefused() throws Exception {
+    Files.writeString(file(NODE2), Files.readString(file(NODE2)).replace("size=2M", "size=3M"));
+    assertRefused("has size 2M instead of 3M");
+  }
+
+  @Test
+  void aReplicaIsRefused() throws Exception {
+    Files.writeString(
+        Files.createDirectories(node1().replicas()).resolve("306"),
+        "job 0\nwhole 0123456789abcdef 1766520000\ndisk " + disk() + " QCOW2 2097152 NOTHING\n");
+    assertRefused("is a replica");
+  }
+
+  @Test
+  void aConflictCopyIsRefused() throws Exception {
+    String name = disk().name();
+    String conflict = name.replace("-disk", "-conflict-20200102-030405-disk");
+    Path images = dir.resolve("own-node1/images");
+    Files.move(images.resolve(name), images.resolve(conflict));
+    Files.writeString(file(NODE2), Files.readString(file(NODE2)).replace(name, conflict));
+    assertRefused("is a conflict copy");
+  }
+
+  @Test
+  void aLeftoverOfAMigrationIsRefused() throws Exception {
+    Files.writeString(
+        Files.createDirectories(node1().moves()).resolve("306.leaving"),
+        "node2 0123456789abcdef\nvirtio0 " + disk() + " " + disk() + "\n");
+    assertRefused("is a leftover of a migration");
+  }
+
+  @Test
+  void theHaManagerIsRefused() {
+    assertThatThrownBy(() -> destination.handOverForHa(LOST, NODE1, false, progress))
+        .hasMessageContaining("ha-manager set vm:306 --state ignored");
     assertThat(file(NODE2)).exists();
   }
 }

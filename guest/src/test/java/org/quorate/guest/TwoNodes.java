@@ -22,6 +22,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.nodes.Room;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
@@ -31,6 +32,7 @@ import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /** Two nodes on one machine, and a guest that runs on the first. */
@@ -150,6 +152,11 @@ abstract class TwoNodes {
     @Override
     public List<StartObstacle> startObstacles(VmId vmid) throws IOException {
       return surely(() -> there.startCheck().of(vmid).obstacles());
+    }
+
+    @Override
+    public Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
+      return there.findVolume(vmid, volume);
     }
 
     @Override

@@ -31,6 +31,7 @@ import org.quorate.guest.qemu.CpuBaseline;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 
 /**
  * Moving a guest to another node, while it runs or while it is stopped. A guest that HA steers is
@@ -73,6 +74,13 @@ final class MigrateMethods {
                 .build(),
             MAY,
             call -> Map.of("missing", guests.obstacles(call.vmid(), call.flag("running", false)))),
+        new Method(
+            Verb.GET,
+            QemuMethods.GUEST + "/quorate/volume",
+            "What this node has under the name of a volume of a VM of any node.",
+            Parameters.builder().required("volume", Type.text(1024), "The volume's ID").build(),
+            MAY,
+            this::findVolume),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/migration-forecast",
@@ -132,6 +140,19 @@ final class MigrateMethods {
                     "`migration_type=insecure`: root@pam, unless datacenter.cfg sets it",
                     this::requireMayChoose)),
             this::migrate));
+  }
+
+  private Object findVolume(Call call) throws IOException {
+    Map<String, Object> answer = new TreeMap<>();
+    guests
+        .findVolume(call.vmid(), VolumeId.parse(call.string("volume")))
+        .ifPresent(
+            found -> {
+              answer.put("size", found.size().bytes());
+              found.changed().ifPresent(time -> answer.put("mtime", time.getEpochSecond()));
+              found.copy().ifPresent(kind -> answer.put("copy", kind));
+            });
+    return answer;
   }
 
   private Object baseline() throws IOException {
@@ -245,6 +266,8 @@ final class MigrateMethods {
       guests.migrations().migrate(vmid, target, terms, ignoreLock, new TaskProgress(log));
     } else if (localDisks) {
       guests.move(vmid, target, terms, ignoreLock, new TaskProgress(log));
+    } else if (fromHa) {
+      guests.handOverForHa(vmid, target, ignoreLock, new TaskProgress(log));
     } else {
       guests.handOver(vmid, target, ignoreLock, new TaskProgress(log));
     }

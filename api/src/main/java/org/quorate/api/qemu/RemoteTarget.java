@@ -1,6 +1,7 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.quorate.api.Verb;
 import org.quorate.guest.Refused;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.nodes.Room;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
@@ -31,6 +33,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.VolumeId;
 
 /** Another node's {@link MigrationTargetMethods}, asked by this node as root. */
 final class RemoteTarget implements Target {
@@ -95,6 +99,22 @@ final class RemoteTarget implements Target {
       }
     }
     return obstacles;
+  }
+
+  @Override
+  public Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
+    String url = "/nodes/" + node + "/qemu/" + vmid + "/quorate/volume";
+    Map<?, ?> answer = call(Verb.GET, url, Map.of("volume", volume.toString()));
+    if (!(answer.get("size") instanceof Number size)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new FoundVolume(
+            new DiskSize(size.longValue()),
+            answer.get("mtime") instanceof Number seconds
+                ? Optional.of(Instant.ofEpochSecond(seconds.longValue()))
+                : Optional.empty(),
+            answer.get("copy") instanceof String kind ? Optional.of(kind) : Optional.empty()));
   }
 
   @Override

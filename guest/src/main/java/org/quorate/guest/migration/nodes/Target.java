@@ -2,6 +2,7 @@ package org.quorate.guest.migration.nodes;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import org.quorate.guest.Refused;
@@ -10,6 +11,7 @@ import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 
 /**
  * The source's way to the target. Every method throws {@link Refused} when the target said no
@@ -82,6 +84,11 @@ public interface Target {
 
   /** What keeps a guest of the cluster from starting there now. */
   default List<StartObstacle> startObstacles(VmId vmid) throws IOException {
+    throw new IOException("that node does not tell which disks it has");
+  }
+
+  /** What the node has under the name of one of the guest's volumes; empty if nothing. */
+  default Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
     throw new IOException("that node does not tell which disks it has");
   }
 

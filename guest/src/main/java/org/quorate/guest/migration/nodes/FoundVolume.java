@@ -1,0 +1,13 @@
+package org.quorate.guest.migration.nodes;
+
+import java.time.Instant;
+import java.util.Optional;
+import org.quorate.storage.DiskSize;
+
+/**
+ * What a node has under the name of a volume of another node's guest.
+ *
+ * @param changed the last write; empty where the storage does not record it
+ * @param copy what it is if the node knows it to be only a copy: {@code a replica}
+ */
+public record FoundVolume(DiskSize size, Optional<Instant> changed, Optional<String> copy) {}
