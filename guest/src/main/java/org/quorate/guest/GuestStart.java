@@ -303,9 +303,8 @@ final class GuestStart {
       throws IOException, InterruptedException {
     boolean waiting = false;
     try {
-      // The source has made sure that no image that the guest uses is among the missing ones.
-      SortedMap<String, String> values =
-          new CdImages(at).forRun(config.values(), new LoggedProgress(vmid));
+      // Only the source knows which images are in use; those are needed as disks are.
+      SortedMap<String, String> values = CdImages.ejected(config.values(), hardware.ejected());
       Launch launch = launches.of(vmid, values, Optional.of(hardware), true);
       Launches.requireBridges(launch.taps(), at.taps());
       HostParts.require(launch.needs());

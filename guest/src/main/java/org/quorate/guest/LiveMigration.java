@@ -151,7 +151,7 @@ public final class LiveMigration {
     if (hardware.kvm() && Hardware.hostCpu(process.argv())) {
       conditions.requireSameCpu(vmid, target, progress);
     }
-    return hardware;
+    return hardware.withEjected(new CdImages(at).unused(vmid, at.config(vmid)));
   }
 
   private static void judge(VmId vmid, NodeName target, Outgoing end)

@@ -63,4 +63,15 @@ class EjectedCdMigrationTest extends TwoNodes {
           .hasMessageContaining("ide2: volume 'store:iso/a.iso' does not exist");
     }
   }
+
+  @Test
+  void theTargetNeverEjectsAnImageInUse() throws Exception {
+    Path iso = Files.createDirectories(dir.resolve("store/template/iso")).resolve("a.iso");
+    Files.write(iso, new byte[4096]);
+    restartWith("store:iso/a.iso");
+    Files.delete(iso); // after the source has checked the target
+    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("a.iso");
+    assertThat(state(source)).isEqualTo("running");
+  }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,8 @@ final class MigrationTargetMethods {
 
   /** A parameter that nodes of earlier releases do not know. */
   static final String ENCRYPTED = "encrypted";
+
+  static final String EJECTED = "ejected";
 
   /** The source asks again, for {@link org.quorate.guest.migration.Outgoing#PATIENCE}. */
   static final int NOT_YET = 503;
@@ -81,6 +84,8 @@ final class MigrationTargetMethods {
                     ENCRYPTED, Type.BOOLEAN, "Whether its memory comes encrypted (default: 1)")
                 .optional(
                     "mtus", Type.text(512), "What its network cards were told: net0=9000,net1=…")
+                .optional(
+                    EJECTED, Type.text(512), "CD drives that run without their image: ide2,sata1")
                 .optional(
                     "arrangement",
                     Type.text(8192),
@@ -187,7 +192,10 @@ final class MigrationTargetMethods {
                 call.flag("kvm", false),
                 Long.parseLong(call.string("memory")),
                 mtus(call.optional("mtus").orElse("")),
-                call.optional("arrangement").map(Arrangement::parse).orElse(Arrangement.FIRST)),
+                call.optional("arrangement").map(Arrangement::parse).orElse(Arrangement.FIRST),
+                call.optional(EJECTED)
+                    .map(keys -> Set.copyOf(List.of(keys.split(","))))
+                    .orElse(Set.of())),
             new StreamOptions(
                     call.optional("network"),
                     call.flag("compressed", false),

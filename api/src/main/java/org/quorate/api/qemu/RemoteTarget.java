@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,10 @@ final class RemoteTarget implements Target {
 
   /** Parameters that a migration can do without. */
   private static final List<String> DISPENSABLE =
-      List.of(MigrationTargetMethods.ENCRYPTED, MigrationTargetMethods.MULTIFD);
+      List.of(
+          MigrationTargetMethods.ENCRYPTED,
+          MigrationTargetMethods.MULTIFD,
+          MigrationTargetMethods.EJECTED);
 
   private final NodeName node;
   private final OtherNodes others;
@@ -139,6 +143,10 @@ final class RemoteTarget implements Target {
       // A node that does not know this yet cannot build such a machine, and says so.
       parameters.put("arrangement", hardware.arrangement().toString());
     }
+    if (!hardware.ejected().isEmpty()) {
+      parameters.put(
+          MigrationTargetMethods.EJECTED, String.join(",", new TreeSet<>(hardware.ejected())));
+    }
     if (!options.encrypted()) {
       parameters.put(MigrationTargetMethods.ENCRYPTED, "0");
     }
@@ -159,7 +167,7 @@ final class RemoteTarget implements Target {
 
   /**
    * A node of an earlier release refuses parameters that it does not know. It is asked again
-   * without them, and then encrypts and uses one connection.
+   * without them, and then encrypts, uses one connection and inserts all CD images.
    */
   private Map<?, ?> prepare(Migration migration, Map<String, String> parameters)
       throws IOException {

@@ -2,6 +2,7 @@ package org.quorate.guest.qemu;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -19,13 +20,16 @@ import org.quorate.model.config.Flag;
  * @param memoryKibibytes RAM that the guest was started with
  * @param mtus the packet sizes that cards were told, by the card's key; a card that was told none
  *     must not be told one
+ * @param ejected the keys of the CD drives that are empty although they are configured with an
+ *     image
  */
 public record Hardware(
     String machine,
     boolean kvm,
     long memoryKibibytes,
     Map<String, Integer> mtus,
-    Arrangement arrangement) {
+    Arrangement arrangement,
+    Set<String> ejected) {
   private static final Pattern CARD =
       Pattern.compile("(?=.*,id=(net[0-9]{1,2})(?:,|$)).*,host_mtu=([0-9]{1,5})(?:,.*)?");
 
@@ -37,7 +41,18 @@ public record Hardware(
     this(machine, kvm, memoryKibibytes, Map.of(), Arrangement.FIRST);
   }
 
+  /** Of a guest that has all of its CD images. */
+  public Hardware(
+      String machine,
+      boolean kvm,
+      long memoryKibibytes,
+      Map<String, Integer> mtus,
+      Arrangement arrangement) {
+    this(machine, kvm, memoryKibibytes, mtus, arrangement, Set.of());
+  }
+
   public Hardware {
+    ejected = Set.copyOf(ejected);
     mtus = Map.copyOf(mtus);
     if (!new MachineType(machine).explicit("").equals(machine)) {
       throw new InvalidInput("machine type '" + machine + "' has no version");
@@ -67,12 +82,17 @@ public record Hardware(
 
   /** The same with what came and went since the guest was started. */
   public Hardware with(Arrangement now) {
-    return new Hardware(machine, kvm, memoryKibibytes, mtus, now);
+    return new Hardware(machine, kvm, memoryKibibytes, mtus, now, ejected);
+  }
+
+  /** The same with these CD drives empty. */
+  public Hardware withEjected(Set<String> keys) {
+    return new Hardware(machine, kvm, memoryKibibytes, mtus, arrangement, keys);
   }
 
   /** The same with the packet sizes of the cards that it has now. */
   public Hardware withMtus(Map<String, Integer> now) {
-    return new Hardware(machine, kvm, memoryKibibytes, now, arrangement);
+    return new Hardware(machine, kvm, memoryKibibytes, now, arrangement, ejected);
   }
 
   /**
