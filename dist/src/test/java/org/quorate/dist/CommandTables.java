@@ -35,7 +35,9 @@ final class CommandTables {
     programs.put("./bench", CommandSpec.forAnnotatedObject(Bench.class));
     programs.put(
         "./quorate",
-        CommandSpec.create().addSubcommand("simulate", new CommandLine(Simulate.class)));
+        CommandSpec.create()
+            .addSubcommand("simulate", new CommandLine(Simulate.class))
+            .addSubcommand("check-guests", CommandSpec.create()));
   }
 
   /** The programs' names, as a regular expression. */

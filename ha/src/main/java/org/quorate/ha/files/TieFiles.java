@@ -11,7 +11,6 @@ import java.util.function.Predicate;
 import org.quorate.ha.placement.HostTies;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.GuestTies;
-import org.quorate.ha.situation.MappingTies;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.situation.StorageText;
 import org.quorate.ha.status.ServiceConfig;

@@ -1,4 +1,4 @@
-package org.quorate.ha.situation;
+package org.quorate.ha.files;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,9 +16,9 @@ import org.quorate.model.config.MappingFile;
 import org.quorate.model.config.PropertyString;
 
 /** Ties a guest to the nodes for which its mapped devices and directories are defined. */
-public final class MappingTies {
+final class MappingTies {
   /** Where the mappings lie, below {@code /etc/pve}. */
-  public static final String DIRECTORY = "mapping/";
+  static final String DIRECTORY = "mapping/";
 
   /**
    * Options that name a mapping.
@@ -34,7 +34,7 @@ public final class MappingTies {
           new Kind(Pattern.compile("virtiofs[0-9]{1,2}"), "dirid", "dirid", "dir.cfg"));
 
   /** Reads a file below {@code /etc/pve}. */
-  public interface Files {
+  interface Files {
     Optional<String> read(String path) throws IOException;
   }
 
@@ -43,7 +43,7 @@ public final class MappingTies {
   /**
    * A mapping that cannot be read, or names no node, ties nothing: the start tells what is wrong.
    */
-  public static List<HostTies.Tie> of(String config, Files files) throws IOException {
+  static List<HostTies.Tie> of(String config, Files files) throws IOException {
     List<HostTies.Tie> ties = new ArrayList<>();
     for (Map.Entry<String, String> option : GuestConfig.parse(config).settings().entrySet()) {
       for (Kind kind : KINDS) {
