@@ -150,6 +150,7 @@ suite_hosts() {
   prepare_package lab disks
   tagged hosts
   stage "real watchdogs" bin/test-watchdog
+  stage "failover on three virtual servers" bin/test-servers
 }
 
 suite_beside() {
