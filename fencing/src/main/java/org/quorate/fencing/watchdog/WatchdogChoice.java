@@ -87,12 +87,42 @@ public record WatchdogChoice(Path sys, Path dev, String module) {
     if (normal(module).equals(SOFTDOG)) {
       return shows(entry, "identity", SOFTDOG_IDENTITY);
     }
+    if (isNamedWithoutParent(entry)) {
+      return true;
+    }
     return Stream.of(
             read(entry.resolve("identity")),
             target(entry.resolve("device/driver/module")),
             target(entry.resolve("device/driver")))
         .flatMap(Optional::stream)
         .anyMatch(name -> normal(name).equals(normal(module)));
+  }
+
+  /**
+   * Some drivers register their watchdog without a parent device, so nothing links it to their
+   * module. Then its identity is the name of the module's bus driver (i6300esb), or the module has
+   * no bus driver (Super I/O chips) and it is the only such watchdog.
+   */
+  private boolean isNamedWithoutParent(Path entry) {
+    List<Path> withoutParent =
+        entries().stream()
+            .filter(one -> !Files.exists(one.resolve("device")))
+            .filter(one -> !shows(one, "identity", SOFTDOG_IDENTITY))
+            .toList();
+    Optional<Path> loaded =
+        list(sys.resolve("module")).stream()
+            .filter(one -> normal(String.valueOf(one.getFileName())).equals(normal(module)))
+            .findFirst();
+    if (loaded.isEmpty() || !withoutParent.contains(entry)) {
+      return false;
+    }
+    List<Path> drivers = list(loaded.get().resolve("drivers")); // each is called BUS:NAME
+    if (drivers.isEmpty()) {
+      return withoutParent.size() == 1;
+    }
+    return drivers.stream()
+        .map(driver -> String.valueOf(driver.getFileName()))
+        .anyMatch(name -> shows(entry, "identity", name.substring(name.indexOf(':') + 1)));
   }
 
   private Optional<Path> find(Predicate<Path> wanted) {
@@ -106,7 +136,11 @@ public record WatchdogChoice(Path sys, Path dev, String module) {
   }
 
   private List<Path> entries() {
-    try (Stream<Path> all = Files.list(sys.resolve("class/watchdog"))) {
+    return list(sys.resolve("class/watchdog"));
+  }
+
+  private static List<Path> list(Path directory) {
+    try (Stream<Path> all = Files.list(directory)) {
       return all.sorted().toList();
     } catch (IOException notShown) {
       return List.of();

@@ -52,6 +52,32 @@ class WatchdogChoiceTest {
     assertThat(chosen("hpwdt").warning()).get().asString().contains("'hpwdt'", "softdog is used");
   }
 
+  /** As Debian 12's kernel shows i6300esb. */
+  @Test
+  void aWatchdogWithoutParentDeviceIsFoundByTheNameOfItsDriver() throws IOException {
+    driver(0, "Software Watchdog", "");
+    driver(1, "IT87 WDT", "");
+    driver(2, "i6300ESB timer", "");
+    Files.createDirectories(sys.resolve("module/i6300esb/drivers/pci:i6300ESB timer"));
+    Files.createDirectories(sys.resolve("module/hpwdt/drivers/pci:hpwdt"));
+    assertChosen("i6300esb", "watchdog2");
+    assertThat(chosen("hpwdt").warning()).isPresent();
+  }
+
+  @Test
+  void aModuleWithoutBusDriverHasTheOnlyWatchdogWithoutParentDevice() throws IOException {
+    driver(0, "iTCO_wdt", "iTCO_wdt");
+    driver(1, "Software Watchdog", "");
+    driver(2, "IT87 WDT", "");
+    assertThat(chosen("it87_wdt").warning()).as("not loaded").isPresent();
+    Files.createDirectories(sys.resolve("module/it87_wdt"));
+    Files.createDirectories(sys.resolve("module/hpwdt/drivers/pci:hpwdt"));
+    assertChosen("it87-wdt", "watchdog2");
+    assertThat(chosen("hpwdt").warning()).as("has a bus driver").isPresent();
+    driver(3, "W83627HF Watchdog", "");
+    assertThat(chosen("it87_wdt").warning()).as("ambiguous").isPresent();
+  }
+
   @Test
   void theDriverOfBmcsIsBehindTheLegacyName() throws IOException {
     Files.createDirectories(sys.resolve("module/ipmi_watchdog"));
