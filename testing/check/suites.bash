@@ -147,10 +147,14 @@ suite_package() {
 }
 
 suite_hosts() {
+  prepare_package lab
+  stage "failover on three virtual servers" bin/test-servers
+}
+
+suite_watchdogs() {
   prepare_package lab disks
   tagged hosts
   stage "real watchdogs" bin/test-watchdog
-  stage "failover on three virtual servers" bin/test-servers
 }
 
 suite_beside() {

@@ -59,7 +59,7 @@ public final class Suite {
   /** Two nodes with a QDevice, and five nodes on two sites. */
   public static final String SITES = "sites";
 
-  /** What needs root on a host: PAM, block devices, watchdogs. */
+  /** What needs root on a host: PAM, block devices, watchdogs; part of the suite watchdogs. */
   public static final String HOSTS = "hosts";
 
   private Suite() {}
