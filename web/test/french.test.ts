@@ -23,10 +23,10 @@ test('every sentence is in French, with the same values in it', () => {
 test('what the API says is translated as it says it', () => {
   const sources = '../ha/src/main/java/org/quorate/ha';
   const text = (readdirSync(sources, { recursive: true }) as string[])
-    .filter(name => /^(?:explain|forecast|placement|crm).*\.java$/.test(name))
+    .filter(name => /^(?:explain|forecast|placement|crm|situation).*\.java$/.test(name))
     .map(name => readFileSync(join(sources, name), 'utf8').replace(/"\s*\+\s*"/g, ''))
     .join('');
-  const parts = Object.keys(api).flatMap(sentence => sentence.split(/\{\w+\}| service| there| \(/));
+  const parts = Object.keys(api).flatMap(sentence => sentence.split(/\{\w+\}| service| there| \(|, which|: it waits/));
   assert.deepEqual(parts.filter(part => part.trim().length > 3 && !text.includes(part.trim())), []);
   assert.deepEqual(Object.entries(api).filter(([english, other]) => values(english) !== values(other)), []);
   speak('fr-FR', {}, api);

@@ -21,7 +21,7 @@ import org.quorate.simulator.ha.world.World;
 
 /** A node loses the storage of a guest's disks, and half of the processes there hang in a write. */
 class ImpairedStorageTest {
-  private static final int SEEDS = 3;
+  private static final int SEEDS = 10;
   private static final ServiceId GUEST = new ServiceId("vm", "100");
   private static final NodeName HOME = new NodeName("node3");
 

@@ -249,7 +249,8 @@ class MutantsTest {
         List.of(
             new Plan.Trouble(60_000, 400_000, new BrokenWatchdog(VICTIM)),
             new Plan.Trouble(61_000, 62_000, new OrderlyEnd(VICTIM, restart)),
-            new Plan.Trouble(120_000, 400_000, new Partition(Set.of(VICTIM))));
+            // before the others list it as unresponsive, which would keep its guest from them too
+            new Plan.Trouble(80_000, 400_000, new Partition(Set.of(VICTIM))));
     BrokenRules hasty =
         new BrokenRules() {
           @Override
