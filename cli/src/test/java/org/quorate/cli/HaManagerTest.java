@@ -121,7 +121,20 @@ class HaManagerTest {
     assertThat(terminal.complained()).isEqualTo("warning: no node may be lost\n".repeat(2));
     Terminal stopped = terminal((verb, path, parameters) -> null);
     assertThat(stopped.run("ha-manager", "add", "vm:100", "--state", "stopped")).isZero();
-    assertThat(stopped.called).hasSize(1);
+    assertThat(stopped.called).noneMatch(call -> call.contains("/capacity"));
+  }
+
+  @Test
+  void aGuestThatCannotFailOverIsWarnedOf() {
+    Terminal terminal =
+        terminal(
+            (verb, path, parameters) ->
+                path.endsWith("/why/vm:100")
+                    ? Map.of("no-failover", "a strict rule excludes node2")
+                    : null);
+    assertThat(terminal.run("ha-manager", "add", "100")).isZero();
+    assertThat(terminal.complained())
+        .isEqualTo("warning: vm:100 cannot fail over: a strict rule excludes node2\n");
   }
 
   @Test
