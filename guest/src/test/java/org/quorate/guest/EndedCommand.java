@@ -271,8 +271,14 @@ record EndedCommand(String name, Work before, Work work) {
       } else {
         assertThat(files("run"))
             .as(when)
-            .allMatch(file -> file.getFileName().toString().endsWith(".lock"));
+            .allMatch(
+                file -> file.getFileName().toString().endsWith(".lock") || cancelsOnboot(file));
       }
+    }
+
+    /** The empty mark that keeps a guest from being started for this boot. */
+    private static boolean cancelsOnboot(Path file) {
+      return file.getParent().endsWith("onboot") && file.toFile().length() == 0;
     }
 
     void end() throws Exception {
