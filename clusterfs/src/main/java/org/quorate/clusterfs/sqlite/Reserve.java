@@ -12,8 +12,8 @@ public record Reserve(long pageBytes, long logBytes) {
   /** Four files of the largest size; more than the whole tree of most clusters. */
   private static final long PAGE_BYTES_MAX = 4L << 20;
 
-  /** A transaction has to fit into the log; this many frames need one region of the index. */
-  private static final long LOG_BYTES_MAX = 12L << 20;
+  /** A transaction has to fit into the log: half as much again as the free pages. */
+  private static final long LOG_BYTES_MAX = 6L << 20;
 
   /** The reserve for a file system of this size: at most a quarter of it. */
   public static Reserve forFileSystem(long totalBytes) {
