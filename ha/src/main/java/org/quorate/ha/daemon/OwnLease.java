@@ -19,6 +19,9 @@ final class OwnLease {
   /** As often as signs of life. */
   private static final Duration SHOW_WATCHDOG = Duration.ofSeconds(9);
 
+  /** Status values do not outlive the cluster file system's daemon. */
+  private static final Duration SHOW_AGAIN = Duration.ofSeconds(30);
+
   private final Node node;
   private final ProfileChooser profiles;
   private final LogOnce once;
@@ -83,7 +86,7 @@ final class OwnLease {
     }
   }
 
-  /** For {@code ha-manager status}: when something changed, and from time to time while armed. */
+  /** For {@code ha-manager status}: when something changed, and from time to time. */
   void show() {
     ProfileChooser.Chosen now = chosen;
     if (now == null) {
@@ -94,7 +97,8 @@ final class OwnLease {
     String what = state.driver() + state.armed() + state.over() + state.holders() + profile;
     long nowMs = node.monotonicMs().getAsLong();
     boolean due =
-        !what.equals(shown) || state.armed() && nowMs - shownMs >= SHOW_WATCHDOG.toMillis();
+        !what.equals(shown)
+            || nowMs - shownMs >= (state.armed() ? SHOW_WATCHDOG : SHOW_AGAIN).toMillis();
     if (due && node.cluster().publish(WatchdogState.KEY, state.text() + "; profile " + profile)) {
       shown = what;
       shownMs = nowMs;
