@@ -71,7 +71,7 @@ class NoGuestLeftDownLabTest {
     assertThat(LAB.run(NODE2, "pvesh", "get", "/cluster/log")).contains("node3 is a member, but");
 
     bash(NODE2, "rm /etc/pve/big*");
-    bash(NODE3, "rm /mnt/root/log");
+    bash(NODE3, "rm /mnt/root/log; mount -o remount,size=64m /mnt/root");
     LAB.waitFor(
         "node3 to take guests again",
         NODE2,
