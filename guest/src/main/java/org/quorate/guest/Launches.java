@@ -147,22 +147,6 @@ final class Launches {
   }
 
   /**
-   * Why this host cannot run a configuration, whatever its storages and bridges: no KVM, the
-   * machine version, the CPU model, firmware, devices, or a wrong option. Nothing is started.
-   */
-  List<String> hardwareObstacles(VmId vmid, VmConfig config)
-      throws IOException, InterruptedException {
-    List<String> missing = new ArrayList<>();
-    try {
-      SortedMap<String, String> values = nextStart(vmid, config, missing);
-      missing.addAll(HostParts.missing(QemuCommand.needs(vmid, values, host())));
-    } catch (InvalidInput wrong) {
-      missing.add(String.valueOf(wrong.getMessage()));
-    }
-    return missing.stream().distinct().toList();
-  }
-
-  /**
    * What this host surely lacks for the guest's next start, such as KVM or its machine version.
    * Files and devices do not count, because a hook script may provide them.
    */
@@ -180,7 +164,7 @@ final class Launches {
 
   private SortedMap<String, String> nextStart(VmId vmid, VmConfig config, List<String> missing)
       throws IOException {
-    return new ClusterNames(at, pci)
+    return names()
         .resolved(
             vmid,
             edit.pendingApplied(vmid, config, new ArrayList<>()).values(),

@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Knows which of this node's guests stand still and why, and resumes those that an I/O error has
- * paused once their storage works again. QEMU then repeats the failed request, and pauses the guest
- * again if it still fails: a resume that comes too early loses nothing.
+ * Knows which of this node's guests are paused or halted and why, and resumes those that an I/O
+ * error has paused once their storage works again. QEMU then repeats the failed request, and pauses
+ * the guest again if it still fails: a resume that comes too early loses nothing.
  */
 public final class Standstills {
   private static final Logger log = LoggerFactory.getLogger(Standstills.class);

@@ -29,7 +29,7 @@ final class BesideCluster implements ClusterView {
   /** Whether {@link #live} has started its watch; never reset. */
   private boolean following;
 
-  /** What that watch told last; null while the file system is away. */
+  /** The last state from that watch; null while the file system is offline. */
   private volatile @Nullable ClusterInfo latest;
 
   BesideCluster(ClusterDaemon daemon) {

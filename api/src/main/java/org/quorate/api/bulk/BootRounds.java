@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -179,8 +178,7 @@ final class BootRounds {
   }
 
   private static long order(SortedMap<VmId, Startup> due, VmId vmid) {
-    OptionalInt order = due.getOrDefault(vmid, Startup.UNSAID).order();
-    return order.isPresent() ? order.getAsInt() : Long.MAX_VALUE;
+    return due.getOrDefault(vmid, Startup.UNSAID).place();
   }
 
   private void note(VmId vmid, String reason) throws IOException {

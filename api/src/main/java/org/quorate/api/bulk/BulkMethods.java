@@ -1,6 +1,5 @@
 package org.quorate.api.bulk;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -109,7 +108,7 @@ public final class BulkMethods implements MethodSet {
     Selection selection = selection(call, call.flag("force", false));
 
     guests.requireQuorum();
-    return task(call, "startall", log -> guests.startAll(selection, () -> Duration.ZERO, log));
+    return task(call, "startall", log -> guests.startAll(selection, log));
   }
 
   private Object stopAll(Call call) {

@@ -1,7 +1,6 @@
 package org.quorate.api.bulk;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -107,22 +106,12 @@ public final class NodeGuests {
     return new ServiceId("vm", vmid.toString());
   }
 
-  /** How long to wait once the node is quorate. */
-  interface Delay {
-    Duration get() throws IOException;
-  }
-
   /** Starts guests by their order; waits for quorum as long as it takes. */
-  void startAll(Selection selection, Delay delay, TaskLog log)
-      throws IOException, InterruptedException {
+  void startAll(Selection selection, TaskLog log) throws IOException, InterruptedException {
     starting.add(Thread.currentThread());
     try {
       guests.awaitQuorum(log::line);
-      Duration wait = delay.get();
-      if (wait.isPositive()) {
-        log.line("the first guest follows in " + wait.toSeconds() + " s");
-        Thread.sleep(wait);
-      }
+
       SortedMap<VmId, Startup> wanted = new TreeMap<>();
       selection.named().stream()
           .filter(vmid -> !isHere(vmid))

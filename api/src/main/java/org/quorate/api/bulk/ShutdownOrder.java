@@ -59,8 +59,7 @@ final class ShutdownOrder {
   private Place place(ServiceId guest) {
     Place place = places.get(guest);
     if (place == null) {
-      Startup startup = guests.getOrDefault(guest, Startup.UNSAID);
-      long order = startup.order().isPresent() ? startup.order().getAsInt() : Long.MAX_VALUE;
+      long order = guests.getOrDefault(guest, Startup.UNSAID).place();
       int depth = 0;
       for (ServiceId earlier : startsAfter(guest)) {
         Place its = place(earlier);

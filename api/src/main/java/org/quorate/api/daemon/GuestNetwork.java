@@ -1,6 +1,5 @@
 package org.quorate.api.daemon;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -32,18 +31,7 @@ final class GuestNetwork implements Progress {
   }
 
   private void run(GuestCables cables) {
-    try {
-      while (true) {
-        Thread.sleep(PERIOD);
-        try {
-          cables.poll(this);
-        } catch (IOException | RuntimeException again) {
-          LOG.debug("cannot check the guests' network", again);
-        }
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    }
+    Polling.every(PERIOD, "cannot check the guests' network", () -> cables.poll(this));
   }
 
   @Override

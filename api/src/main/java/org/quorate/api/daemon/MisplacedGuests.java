@@ -1,6 +1,5 @@
 package org.quorate.api.daemon;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -43,18 +42,10 @@ final class MisplacedGuests {
   }
 
   private void run(Guests guests) {
-    try {
-      while (true) {
-        Thread.sleep(LOOK_EVERY);
-        try {
-          look(guests.misplaced(), System.nanoTime());
-        } catch (IOException | RuntimeException again) {
-          LOG.debug("misplaced guests cannot be looked for", again);
-        }
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    }
+    Polling.every(
+        LOOK_EVERY,
+        "misplaced guests cannot be looked for",
+        () -> look(guests.misplaced(), System.nanoTime()));
   }
 
   void look(SortedMap<VmId, Optional<NodeName>> found, long nowNanos) {

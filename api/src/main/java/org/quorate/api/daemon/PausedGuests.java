@@ -9,7 +9,7 @@ import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Watches for guests that stand still, and tells the cluster log and the other nodes. */
+/** Watches for paused and halted guests, and reports them to the cluster log and all nodes. */
 final class PausedGuests implements Standstills.Listener {
   /** Each round costs one short QMP connection for each running guest. */
   private static final Duration PERIOD = Duration.ofSeconds(2);

@@ -8,15 +8,12 @@ import org.quorate.guest.RunningMachines;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Looks whether this node is short of memory that its guests could lend. */
 final class SharedMemory {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
   private static final String TARGET = "ballooning-target";
   private static final String USUAL = "80";
-  private static final Logger LOG = LoggerFactory.getLogger(SharedMemory.class);
 
   private SharedMemory() {}
 
@@ -30,18 +27,10 @@ final class SharedMemory {
         .name("memory")
         .start(
             () -> {
-              try {
-                while (true) {
-                  Thread.sleep(LOOK_EVERY);
-                  try {
-                    machines.divideMemory(target(nodeConfig));
-                  } catch (IOException | RuntimeException again) {
-                    LOG.debug("the guests' memory cannot be divided", again);
-                  }
-                }
-              } catch (InterruptedException stop) {
-                Thread.currentThread().interrupt();
-              }
+              Polling.every(
+                  LOOK_EVERY,
+                  "the guests' memory cannot be divided",
+                  () -> machines.divideMemory(target(nodeConfig)));
             });
   }
 

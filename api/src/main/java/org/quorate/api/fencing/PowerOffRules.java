@@ -18,7 +18,6 @@ import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.quorum.VoteFlag;
 import org.quorate.corosync.quorum.VoteQuorum;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.situation.QuorumRules;
 import org.quorate.ha.situation.Votes;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
@@ -115,10 +114,8 @@ final class PowerOffRules {
     if (!left.remove(node)) {
       return false;
     }
-    QuorumRules.Count count = votes.rules().count(all, members, left);
-    boolean deviceAway = votes.rules().device().isPresent() && !quorumDeviceVotes(info);
-    int ofNodes = left.stream().mapToInt(one -> all.getOrDefault(one, 0)).sum();
-    return (deviceAway ? ofNodes : count.votes()) < count.quorum();
+    boolean voting = votes.rules().device().isEmpty() || quorumDeviceVotes(info);
+    return !votes.rules().withDeviceVoting(voting).count(all, members, left).isQuorate();
   }
 
   private boolean quorumDeviceVotes(ClusterInfo info) {

@@ -39,11 +39,13 @@ public final class SwitchReports {
   /** A node without a switch has one row of the state "none". */
   List<Map<String, Object>> list(List<NodeName> nodes) throws IOException {
     FenceStates states = FenceStates.read(control.files());
+    List<FenceEntry> entries = entries();
     List<Map<String, Object>> rows = new ArrayList<>();
     for (NodeName node : nodes) {
       List<Map<String, Object>> its = new ArrayList<>();
-      states.of(node).forEach(one -> its.add(row(one, states.usable(node).contains(one.device()))));
-      its.addAll(disabled(node, states.config()));
+      List<FenceSwitch> usable = states.usable(node);
+      states.of(node).forEach(one -> its.add(row(one, usable.contains(one.device()))));
+      its.addAll(disabled(node, states.config(), entries));
       if (its.isEmpty()) {
         its.add(row(node, "", "none"));
       }
@@ -79,11 +81,15 @@ public final class SwitchReports {
     return row;
   }
 
+  private List<FenceEntry> entries() throws IOException {
+    return new FenceFile(control.files().tree().read(HaFiles.FENCE).orElse("")).entries();
+  }
+
   /** The node's connections that a bad line keeps from being used. */
-  private List<Map<String, Object>> disabled(NodeName node, FenceConfig config) throws IOException {
+  private static List<Map<String, Object>> disabled(
+      NodeName node, FenceConfig config, List<FenceEntry> entries) {
     List<Map<String, Object>> rows = new ArrayList<>();
-    String text = control.files().tree().read(HaFiles.FENCE).orElse("");
-    for (FenceEntry entry : new FenceFile(text).entries()) {
+    for (FenceEntry entry : entries) {
       for (FenceEntry.Connection connection : entry.connections()) {
         String name = connection.switchName(entry.name());
         if (connection.node().equals(node)
@@ -141,7 +147,7 @@ public final class SwitchReports {
     for (FenceSwitch one : switches(config, node)) {
       rows.add(test(node, one));
     }
-    for (Map<String, Object> row : disabled(node, config)) {
+    for (Map<String, Object> row : disabled(node, config, entries())) {
       row.put("passed", 0);
       rows.add(row);
     }

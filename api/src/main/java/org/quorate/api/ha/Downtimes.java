@@ -25,8 +25,6 @@ import org.quorate.model.ServiceId;
 
 /** Which guests do not run as their HA record says, by what the nodes publish. */
 final class Downtimes {
-  /** An LRM shows a sign of life every 9 s. */
-  private static final long SILENT_SECONDS = 30;
 
   private final HaFiles files;
   private final ClusterView cluster;
@@ -78,7 +76,7 @@ final class Downtimes {
     if (known == null) {
       long seen =
           SignOfLife.latest(writtenSeconds(node), cluster.published(node, SignOfLife.AGENT.key()));
-      known = nowSeconds - seen > SILENT_SECONDS;
+      known = nowSeconds - seen > HaStatus.STALE_SECONDS;
       silent.put(node, known);
     }
     return known;

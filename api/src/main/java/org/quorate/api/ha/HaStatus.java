@@ -41,7 +41,7 @@ import org.quorate.model.config.Section;
 /** The rows of {@code ha-manager status}, one fact each, as Proxmox VE words them. */
 final class HaStatus {
   /** A status that was not renewed for longer is old: its writer may be dead. */
-  private static final long STALE_SECONDS = 30;
+  static final long STALE_SECONDS = 30;
 
   /** A timestamp further in the future means that two nodes' clocks differ. */
   private static final long DRIFT_SECONDS = 2;

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.quorate.api.overview.ClusterView;
 import org.quorate.api.overview.GuestState;
 import org.quorate.api.overview.Published;
@@ -26,6 +27,8 @@ final class LiveCluster implements SituationFiles.Live {
   private final ClusterInfo cluster;
   private final Published published;
   private final Map<NodeName, Map<String, Map<String, Object>>> guests = new HashMap<>();
+
+  private final Map<NodeName, Optional<Function<VmId, GuestState>>> states = new HashMap<>();
 
   LiveCluster(ClusterView view) {
     this.view = view;
@@ -69,7 +72,9 @@ final class LiveCluster implements SituationFiles.Live {
   /** What the node last published of the guest; empty when it published nothing. */
   Optional<GuestState> state(ServiceId sid, NodeName node) {
     return sid.type().equals("vm")
-        ? published.state(node, VmId.parse(sid.name()))
+        ? states
+            .computeIfAbsent(node, published::stateLookup)
+            .map(lookup -> lookup.apply(VmId.parse(sid.name())))
         : Optional.empty();
   }
 

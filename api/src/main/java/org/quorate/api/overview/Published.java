@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import tools.jackson.core.JacksonException;
@@ -74,9 +75,16 @@ public final class Published {
    * The caller checks that the node is online.
    */
   public Optional<GuestState> state(NodeName node, VmId vmid) {
-    return cluster
-        .published(node, GUESTS)
-        .map(told -> GuestState.of(states(node).getOrDefault(vmid.toString(), Map.of())));
+    return stateLookup(node).map(lookup -> lookup.apply(vmid));
+  }
+
+  /** The same for many guests of one node, from one reading. */
+  public Optional<Function<VmId, GuestState>> stateLookup(NodeName node) {
+    if (cluster.published(node, GUESTS).isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, Map<String, Object>> states = states(node);
+    return Optional.of(vmid -> GuestState.of(states.getOrDefault(vmid.toString(), Map.of())));
   }
 
   private static Map<String, Map<String, Object>> guests(Object json) {

@@ -94,12 +94,7 @@ public record FenceConfig(
       return new FenceConfig(
           Map.of(), List.of(new Problem(1, "the file is over " + MAX_CHARS + " characters")));
     }
-    FenceReader reader = new FenceReader();
-    int number = 0;
-    for (String line : text.split("\n", -1)) {
-      reader.line(++number, line.strip());
-    }
-    return reader.result(known);
+    return new FenceFile(text).read().result(known);
   }
 
   /** The same with one switch more for a node. */

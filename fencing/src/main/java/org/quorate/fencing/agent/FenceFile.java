@@ -20,7 +20,7 @@ public record FenceFile(String text) {
     return read().entries();
   }
 
-  private FenceReader read() {
+  FenceReader read() {
     FenceReader reader = new FenceReader();
     int number = 0;
     for (String line : text.split("\n", -1)) {

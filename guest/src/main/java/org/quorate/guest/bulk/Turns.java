@@ -76,7 +76,7 @@ public record Turns(List<Turn> turns, int workers) {
     guests.forEach(
         (vmid, startup) ->
             turns.add(
-                new Turn(vmid, place(startup), startup.upSeconds() * 1000L, State.WAITING, 0)));
+                new Turn(vmid, startup.place(), startup.upSeconds() * 1000L, State.WAITING, 0)));
     turns.sort(Comparator.comparingLong(Turn::place).thenComparing(Turn::vmid));
     return new Turns(turns, workers);
   }
@@ -85,15 +85,11 @@ public record Turns(List<Turn> turns, int workers) {
   public static Turns toShutDown(SortedMap<VmId, Startup> guests, int workers) {
     List<Turn> turns = new ArrayList<>();
     guests.forEach(
-        (vmid, startup) -> turns.add(new Turn(vmid, -place(startup), 0, State.WAITING, 0)));
+        (vmid, startup) -> turns.add(new Turn(vmid, -startup.place(), 0, State.WAITING, 0)));
     turns.sort(
         Comparator.comparingLong(Turn::place)
             .thenComparing(Comparator.comparing(Turn::vmid).reversed()));
     return new Turns(turns, workers);
-  }
-
-  private static long place(Startup startup) {
-    return startup.order().isPresent() ? startup.order().getAsInt() : Long.MAX_VALUE;
   }
 
   /** Whether every guest had its turn. */

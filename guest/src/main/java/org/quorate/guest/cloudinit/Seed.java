@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.config.IpConfig;
 import org.quorate.guest.config.Net;
+import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.SshKeys;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -30,7 +31,7 @@ public record Seed(String label, SortedMap<String, String> files) {
    * @param custom texts that the administrator wrote, by their part
    */
   public static Seed of(VmId vmid, SortedMap<String, String> values, Map<String, String> custom) {
-    boolean windows = values.getOrDefault("ostype", "other").matches("w.*");
+    boolean windows = OsType.isWindows(values);
     String type = values.getOrDefault("citype", windows ? "configdrive2" : "nocloud");
     String user = custom.getOrDefault("user", userData(vmid, values));
     return switch (type) {

@@ -41,4 +41,9 @@ public record Startup(OptionalInt order, int upSeconds, OptionalInt downSeconds)
     }
     return OptionalInt.of(Integer.parseInt(text.get().strip()));
   }
+
+  /** Its place in the start order; a guest without one comes last. */
+  public long place() {
+    return order.isPresent() ? order.getAsInt() : Long.MAX_VALUE;
+  }
 }

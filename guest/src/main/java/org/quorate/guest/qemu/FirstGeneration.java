@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.config.Net;
+import org.quorate.guest.config.OsType;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -24,7 +25,7 @@ final class FirstGeneration {
 
   static SortedMap<String, String> of(SortedMap<String, String> values) {
     SortedMap<String, String> then = new TreeMap<>(values);
-    boolean windows = values.getOrDefault("ostype", "other").startsWith("w");
+    boolean windows = OsType.isWindows(values);
     then.keySet().removeIf(key -> key.matches(IDLE));
     then.entrySet()
         .removeIf(

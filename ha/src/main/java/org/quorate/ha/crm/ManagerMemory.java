@@ -18,8 +18,8 @@ import org.quorate.model.NodeName;
  * @param schedulerMode as last told
  * @param rebalanceRounds rounds in a row in which the load was too uneven
  * @param groupMigrationRounds rounds until the next try to turn legacy groups into rules
- * @param freed nodes proven off whose agent lock was taken away for their present absence * @param
- *     failedMigrations which are not ordered again for a while
+ * @param freed nodes proven off whose agent lock was taken away for their present absence
+ * @param failedMigrations which are not ordered again for a while
  * @param rules the compiled rules and what they were compiled from; null = not yet
  */
 public record ManagerMemory(

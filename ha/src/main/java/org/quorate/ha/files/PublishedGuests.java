@@ -9,7 +9,7 @@ import tools.jackson.core.JacksonException;
 /** Reads from what a node's quorate-api publishes which guests have halted. */
 public final class PublishedGuests {
   /** The status value's name. */
-  public static final String KEY = "quorate-guests";
+  public static final String KEY = NodeLoads.GUESTS;
 
   /** QEMU's run states from which only a reset leads on. */
   public static final Set<String> HALTED = Set.of("guest-panicked", "internal-error", "shutdown");

@@ -53,7 +53,7 @@ final class StorageFiles {
     return new StoragePlaces(guests);
   }
 
-  /** Those that the guest writes to: it goes on without a CD. */
+  /** Those that the guest writes to: it goes on without its cloud-init drive. */
   private static List<Situation.Disk> disks(String text) {
     GuestConfig config = GuestConfig.parse(text);
     return GuestText.disks(config).stream()

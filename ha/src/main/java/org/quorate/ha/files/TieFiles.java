@@ -38,6 +38,9 @@ public final class TieFiles {
 
   private Texts texts = new Texts("", "");
 
+  /** What {@link #texts} say. */
+  private Map<String, Situation.Storage> storages = StorageText.parse("");
+
   public TieFiles(HaFiles files) {
     this.files = files;
   }
@@ -71,13 +74,14 @@ public final class TieFiles {
     if (!now.equals(texts)) {
       answers.clear();
       texts = now;
+      storages = StorageText.parse(now.storages());
     }
     return ties(services, reread);
   }
 
   private Map<ServiceId, HostTies> ties(
       Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
-    Map<String, Situation.Storage> storages = StorageText.parse(texts.storages());
+
     ReplicaLookup lookup = new ReplicaLookup(files.tree()::read);
     Map<ServiceId, HostTies> tied = new HashMap<>();
     for (Map.Entry<ServiceId, ServiceConfig> service : services.entrySet()) {

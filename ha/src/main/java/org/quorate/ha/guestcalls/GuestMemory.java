@@ -35,6 +35,9 @@ public record GuestMemory(Path guests, Path proc) {
         largestKib = Math.max(largestKib, kib(read(proc.resolve(pid).resolve("status")), "VmRSS"));
       }
     }
+    if (largestKib == 0) {
+      return 0;
+    }
     String host = read(proc.resolve("meminfo"));
     long smallKib =
         kib(host, "AnonPages")

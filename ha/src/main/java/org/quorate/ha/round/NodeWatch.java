@@ -60,8 +60,8 @@ public final class NodeWatch {
   /**
    * The time in which a lock was not refreshed.
    *
-   * @param held null = its owner does not hold it * @param provenSinceMs the later of its beginning
-   *     and the last change of the view
+   * @param held null = its owner does not hold it
+   * @param provenSinceMs the later of its beginning and the last change of the view
    * @param refreshed it began with a refresh, not with this node's first look
    */
   private record Silence(
