@@ -59,7 +59,8 @@ class ExploreTest {
   void twoNodesOfThreeLeaveNoQuorum() {
     assertThat(explore("pve", "--lose", "node2,node3")).isEqualTo(1);
     assertThat(out.toString())
-        .contains("If node2 and node3 die now: 1 of 2 votes are left, so there is no quorum");
+        .contains(
+            "If node2 and node3 die now: the rest has 1 of the 2 votes needed, so there is no quorum");
   }
 
   @Test

@@ -221,8 +221,11 @@ public final class Why {
         recovery(ranking);
       }
       case FREEZE -> {
-        because.add("it is frozen where it is: it runs on, but nobody starts, stops or moves it");
-        waitsFor.add("the LRM of " + node + " to be active again");
+        because.add("it is frozen: HA does not start, stop or move it");
+        waitsFor.add(
+            situation.online().contains(node)
+                ? "the LRM of " + node + " to be active again"
+                : node + " to return: a frozen guest does not fail over");
         next.add("it is looked after again when that LRM reports itself");
       }
       case ERROR -> {
@@ -415,6 +418,12 @@ public final class Why {
   }
 
   private void fenced(NodeName node) {
+    if (cannotFailOver) {
+      pin().ifPresent(pin -> because.add("it cannot fail over: " + pin));
+      waitsFor.add(node + " to return");
+      next.add("it is started again when " + node + " is back");
+      return;
+    }
     Situation.Member member = situation.members().get(node);
     boolean device = member != null && member.fenceable();
     if (member != null) {
@@ -433,10 +442,6 @@ public final class Why {
             : promise.isPresent()
                 ? "the lease of " + node + " to run out, after which it has stopped by itself"
                 : "the lock of " + node + " to run out, as it has no verified fence device");
-    if (cannotFailOver) {
-      next.add("it is started again when " + node + " is back");
-      return;
-    }
     if (!situation.count(situation.online()).isQuorate()) {
       next.add("nothing is started until the cluster has quorum again: see 'pvecm status'");
       return;
@@ -468,9 +473,9 @@ public final class Why {
                 + " returns before"
             : "it goes on there; if you know that "
                 + node
-                + " is off: 'ha-manager remove "
-                + sid
-                + "', move its configuration file to another node, add it again");
+                + " is off: 'quorate fence confirm "
+                + node
+                + "'");
     because.add(node + " " + why + ": it may run on there, and nobody resets it");
   }
 

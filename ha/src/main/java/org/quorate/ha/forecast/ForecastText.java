@@ -61,7 +61,7 @@ public final class ForecastText {
     if (!isSet(forecast, "quorate")) {
       return String.format(
           Locale.ROOT,
-          "%s of %s votes are left%s, so there is no quorum and nothing is started.",
+          "the rest has %s of the %s votes needed%s, so there is no quorum and nothing is started.",
           forecast.get("votes"),
           forecast.get("quorum"),
           isSet(forecast, "witness-away") ? " (the witness does not vote)" : "");

@@ -93,7 +93,37 @@ class WhyTest {
     assertThat(why.next()).singleElement().asString().doesNotContain("due");
     Explanation bare = why(cluster.withoutFenceDevices(), Map.of(node(2), 500L));
     assertThat(bare.waitsFor()).singleElement().asString().contains("node2 to return");
-    assertThat(bare.next()).singleElement().asString().contains("'ha-manager remove vm:100'");
+    assertThat(bare.next()).singleElement().asString().contains("'quorate fence confirm node2'");
+  }
+
+  @Test
+  void aGuestThatCannotFailOverWaitsForItsNodeAndNotForFencing() {
+    for (ServiceState state : List.of(ServiceState.STARTED, ServiceState.FENCE)) {
+      Cluster cluster =
+          Cluster.of(3, 16)
+              .guest(100, 2, 1, "local")
+              .record(100, ServiceRecord.of(state, node(2), "u"))
+              .state(2, NodeState.UNKNOWN);
+      List<Explanation> answers =
+          List.of(why(cluster), why(cluster.withoutFenceDevices()), why(cluster.unguarded(2)));
+      for (Explanation why : answers) {
+        assertThat(why.because()).anyMatch(line -> line.contains("which only node2 has"));
+        assertThat(why.waitsFor()).containsExactly("node2 to return");
+        assertThat(why.next()).containsExactly("it is started again when node2 is back");
+      }
+    }
+  }
+
+  @Test
+  void aFrozenGuestOfAnOfflineNodeIsNotSaidToRun() {
+    Explanation why =
+        why(
+            Cluster.of(3, 16)
+                .guest(100, 2, 1)
+                .record(100, ServiceRecord.of(ServiceState.FREEZE, node(2), "u"))
+                .state(2, NodeState.UNKNOWN));
+    assertThat(why.because()).noneMatch(line -> line.contains("runs on"));
+    assertThat(why.waitsFor()).singleElement().asString().contains("node2 to return");
   }
 
   @Test
