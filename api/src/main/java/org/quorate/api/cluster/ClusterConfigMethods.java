@@ -93,7 +93,7 @@ public final class ClusterConfigMethods implements MethodSet {
     this.host = host;
     admission = new Admission(files, state, keys, departure);
     unfinished = new Unfinished(files.database());
-    creation = new ClusterCreation(files, services, state, unfinished);
+    creation = new ClusterCreation(files, services, state, newCertificate::make, unfinished);
     Membership membership =
         new Membership(files, services, state, self, newCertificate::make, unfinished);
     joins =

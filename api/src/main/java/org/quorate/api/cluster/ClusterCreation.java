@@ -20,10 +20,16 @@ final class ClusterCreation {
   private final ClusterFiles files;
   private final Services services;
   private final ClusterState state;
+  private final Membership.NewCertificate certificate;
   private final Unfinished unfinished;
 
   ClusterCreation(
-      ClusterFiles files, Services services, ClusterState state, Unfinished unfinished) {
+      ClusterFiles files,
+      Services services,
+      ClusterState state,
+      Membership.NewCertificate certificate,
+      Unfinished unfinished) {
+    this.certificate = certificate;
     this.files = files;
     this.services = services;
     this.state = state;
@@ -77,6 +83,7 @@ final class ClusterCreation {
     if (!Files.exists(files.sharedConf())) {
       files.writeShared(conf);
     }
+    certificate.make(); // the join information needs it
     unfinished.done();
     log.line("Cluster " + conf.clusterName() + " is quorate");
   }

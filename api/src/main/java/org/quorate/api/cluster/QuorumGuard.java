@@ -10,6 +10,7 @@ import org.quorate.api.cluster.witness.WitnessVote;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.QuorumRules;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.Tree;
@@ -54,21 +55,22 @@ final class QuorumGuard {
   private Optional<String> check(CorosyncConf before, CorosyncConf after) throws IOException {
     List<NodeName> online =
         state.now().nodes().stream().filter(ClusterNode::member).map(ClusterNode::name).toList();
-    Votes votes = Votes.of(after);
-    if (votes.isQuorate(online, false)) {
+    Votes votes = Votes.parse(after.text());
+    if (votes.count(online, false).isQuorate()) {
       return Optional.empty();
     }
     boolean voting = before.deviceVotes() > 0 && witnessVotes.getAsBoolean();
     boolean counted = voting && before.witness().equals(after.witness());
-    if (votes.isQuorate(online, counted)) {
+    QuorumRules.Count count = votes.count(online, counted);
+    if (count.isQuorate()) {
       return Optional.empty();
     }
     String loss =
         "the nodes that are online (%s) would have %d of the %d votes needed for quorum"
-            .formatted(names(online), votes.count(online, counted), votes.quorum());
+            .formatted(names(online), count.votes(), count.quorum());
     List<NodeName> offline =
         before.nodes().stream().map(ConfNode::name).filter(n -> !online.contains(n)).toList();
-    boolean overridden = !Votes.of(before).isQuorate(online, voting);
+    boolean overridden = !Votes.parse(before.text()).count(online, voting).isQuorate();
     if (!offline.isEmpty() && !overridden) {
       throw ApiException.failed(
           ("cannot change the cluster's votes: %s. Bring %s back first; remove a node that is gone"
@@ -85,7 +87,7 @@ final class QuorumGuard {
     return Optional.of(
         overridden
             ? "the change resets the expected votes: run 'pvecm expected %d' again to keep quorum"
-                .formatted(votes.count(online, false))
+                .formatted(votes.count(online, false).votes())
             : "the cluster has no quorum until the new node has joined");
   }
 

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.quorate.api.overview.ClusterView;
@@ -15,10 +14,10 @@ import org.quorate.api.overview.Published;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.CorosyncUnavailable;
+import org.quorate.corosync.conf.Votes;
 import org.quorate.corosync.quorum.VoteFlag;
 import org.quorate.corosync.quorum.VoteQuorum;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.situation.Votes;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
@@ -102,9 +101,9 @@ final class PowerOffRules {
   }
 
   private boolean losesQuorum(ClusterInfo info, NodeName node) throws IOException {
-    Votes votes = Votes.parse(files.tree().read("corosync.conf").orElse(""));
-    Map<NodeName, Integer> all = new TreeMap<>(votes.nodes());
-    info.nodes().forEach(one -> all.putIfAbsent(one.name(), 1));
+    Votes votes =
+        Votes.parse(files.tree().read("corosync.conf").orElse(""))
+            .including(info.nodes().stream().map(ClusterNode::name).toList());
     Set<NodeName> members =
         info.nodes().stream()
             .filter(ClusterNode::member)
@@ -115,12 +114,12 @@ final class PowerOffRules {
       return false;
     }
     boolean voting = votes.rules().device().isEmpty() || quorumDeviceVotes(info);
-    return !votes.rules().withDeviceVoting(voting).count(all, members, left).isQuorate();
+    return !votes.count(members, left, voting).isQuorate();
   }
 
   private boolean quorumDeviceVotes(ClusterInfo info) {
     return cluster
-        .published(info.node(), org.quorate.corosync.conf.Votes.WITNESS_KEY)
+        .published(info.node(), Votes.WITNESS_KEY)
         .map(value -> Flag.isOn(new String(value, StandardCharsets.UTF_8)))
         .orElseGet(() -> corosyncCountsQuorumDevice(info.nodeid()));
   }

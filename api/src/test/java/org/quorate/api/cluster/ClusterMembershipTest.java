@@ -87,7 +87,8 @@ class ClusterMembershipTest {
   }
 
   private ClusterCreation creation() {
-    return new ClusterCreation(files, host, state(), new Unfinished(files.database()));
+    return new ClusterCreation(
+        files, host, state(), () -> host.line("certificate"), new Unfinished(files.database()));
   }
 
   private static Admission.Applicant applicant(NodeName name, String... addresses) {
@@ -124,7 +125,7 @@ class ClusterMembershipTest {
     refusals = 3;
     createDemo();
     assertThat(refusals).isNegative();
-    assertThat(host.log).last().isEqualTo("Cluster demo is quorate");
+    assertThat(host.log).endsWith("certificate", "Cluster demo is quorate");
   }
 
   @Test
@@ -141,7 +142,8 @@ class ClusterMembershipTest {
   void aFullDiskIsNamedBeforeAnythingChanges() {
     Unfinished unfinished = new Unfinished(files.database(), 1L << 60);
     CorosyncConf conf = CorosyncConf.create(NewCluster.of("demo", NODE1, links("10.0.1.1")));
-    assertThatThrownBy(() -> new ClusterCreation(files, host, state(), unfinished).run(conf, host))
+    assertThatThrownBy(
+            () -> new ClusterCreation(files, host, state(), () -> {}, unfinished).run(conf, host))
         .hasMessageStartingWith("nothing was changed: the disk of " + files.database());
     assertThat(files.localConf()).doesNotExist();
     assertThat(host.services).isEmpty();

@@ -180,7 +180,7 @@ class JoiningTest {
           own,
           host,
           unfinished,
-          new ClusterCreation(own, host, state, unfinished),
+          new ClusterCreation(own, host, state, () -> {}, unfinished),
           membership,
           text -> {});
     }

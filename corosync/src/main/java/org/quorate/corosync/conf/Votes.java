@@ -1,65 +1,72 @@
 package org.quorate.corosync.conf;
 
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * The votes of a cluster, counted as votequorum(5) does.
+ * Who votes, as {@code corosync.conf} says.
  *
  * @param nodes the votes of each configured node
- * @param witness the votes of the quorum device; 0 without one
- * @param quorum the votes that a partition needs
+ * @param rules by which they are counted
  */
-public record Votes(Map<NodeName, Integer> nodes, int witness, int quorum) {
+public record Votes(SortedMap<NodeName, Integer> nodes, QuorumRules rules) {
   /** The status value in which a node publishes whether its quorum device votes: 1 or 0. */
   public static final String WITNESS_KEY = "qdevice-vote";
 
-  public Votes {
-    nodes = Map.copyOf(nodes);
-  }
-
-  /**
-   * Counts the votes of a configuration.
-   *
-   * @throws org.quorate.model.InvalidInput if the node list cannot be read
-   */
-  public static Votes of(CorosyncConf conf) {
-    Map<NodeName, Integer> nodes = new HashMap<>();
-    conf.nodes().forEach(node -> nodes.put(node.name(), node.votes()));
-    ConfSettings settings = ConfSettings.of(conf.text()).section("quorum");
-    int witness = conf.deviceVotes();
-    int all = nodes.values().stream().mapToInt(Integer::intValue).sum() + witness;
-    int configured = settings.number("expected_votes", 0);
-    boolean twoNode = settings.flag("two_node") && nodes.size() <= 2 && witness == 0;
-    return new Votes(nodes, witness, twoNode ? 1 : majority(configured > 0 ? configured : all));
+  /** Reads any text; nodes without a usable name are left out. */
+  public static Votes parse(String text) {
+    ConfSettings conf = ConfSettings.of(text);
+    SortedMap<NodeName, Integer> votes = new TreeMap<>();
+    SortedMap<NodeName, Integer> ids = new TreeMap<>();
+    for (ConfSettings node : conf.section("nodelist").sections("node")) {
+      try {
+        NodeName name = new NodeName(node.get("name").orElse(""));
+        votes.put(name, node.number("quorum_votes", 1));
+        ids.put(name, node.number("nodeid", 0));
+      } catch (InvalidInput noName) {
+        continue; // it takes no part in the HA manager
+      }
+    }
+    return new Votes(votes, QuorumRules.of(conf.section("quorum"), votes, ids));
   }
 
   /** One vote for each node, and no quorum device. */
   public static Votes oneEach(Collection<NodeName> names) {
-    Map<NodeName, Integer> nodes = new HashMap<>();
-    names.forEach(name -> nodes.put(name, 1));
-    return new Votes(nodes, 0, majority(nodes.size()));
+    return parse("").including(names);
+  }
+
+  /** Adds one vote for each of these nodes that the configuration does not list. */
+  public Votes including(Collection<NodeName> names) {
+    SortedMap<NodeName, Integer> all = new TreeMap<>(nodes);
+    names.forEach(name -> all.putIfAbsent(name, 1));
+    return new Votes(all, rules);
   }
 
   /** The votes after 'pvecm expected' has lowered the expected votes to those of these nodes. */
   public Votes expectingOnly(Collection<NodeName> present) {
-    return new Votes(nodes, witness, majority(count(present, false)));
+    SortedMap<NodeName, Integer> left = new TreeMap<>(nodes);
+    left.keySet().retainAll(present);
+    return new Votes(left, QuorumRules.MAJORITY);
   }
 
-  /** The votes of a partition; nodes that are not configured have none. */
-  public int count(Collection<NodeName> present, boolean withWitness) {
-    return present.stream().mapToInt(name -> nodes.getOrDefault(name, 0)).sum()
-        + (withWitness ? witness : 0);
+  /**
+   * Counts the votes of a partition.
+   *
+   * @param before the members now
+   * @param left those of them that stay
+   * @param withWitness whether a configured quorum device votes
+   */
+  public QuorumRules.Count count(
+      Collection<NodeName> before, Collection<NodeName> left, boolean withWitness) {
+    return rules.withDeviceVoting(withWitness).count(nodes, Set.copyOf(before), Set.copyOf(left));
   }
 
-  /** Whether a partition of these nodes has quorum. */
-  public boolean isQuorate(Collection<NodeName> present, boolean withWitness) {
-    return count(present, withWitness) >= quorum;
-  }
-
-  private static int majority(int expected) {
-    return expected / 2 + 1;
+  /** Counts the votes of these nodes as if all others had left at once. */
+  public QuorumRules.Count count(Collection<NodeName> present, boolean withWitness) {
+    return count(nodes.keySet(), present, withWitness);
   }
 }

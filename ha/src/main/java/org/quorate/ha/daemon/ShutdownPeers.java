@@ -14,7 +14,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
-import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.shutdown.Phase;
 import org.quorate.ha.shutdown.ShutdownView;
@@ -90,7 +89,7 @@ final class ShutdownPeers {
       }
     }
     Votes votes = votes(info);
-    boolean lowered = info.quorate() && !votes.isQuorate(members, true);
+    boolean lowered = info.quorate() && !votes.count(members, members, true).isQuorate();
     return new ShutdownView(
         node.self(),
         lowered ? votes.expectingOnly(members) : votes,
@@ -136,15 +135,11 @@ final class ShutdownPeers {
   }
 
   private Votes votes(ClusterInfo info) {
-    Votes usual = Votes.oneEach(info.nodes().stream().map(ClusterNode::name).toList());
+    List<NodeName> names = info.nodes().stream().map(ClusterNode::name).toList();
     try {
-      return node.files()
-          .tree()
-          .read("corosync.conf")
-          .map(text -> Votes.of(CorosyncConf.parse(text)))
-          .orElse(usual);
-    } catch (IOException | InvalidInput unreadable) {
-      return usual;
+      return Votes.parse(node.files().tree().read("corosync.conf").orElse("")).including(names);
+    } catch (IOException unreadable) {
+      return Votes.oneEach(names);
     }
   }
 

@@ -2,10 +2,7 @@ package org.quorate.ha.files;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.quorate.ha.placement.HostTies;
 import org.quorate.ha.situation.GuestText;
-import org.quorate.ha.situation.GuestTies;
-import org.quorate.ha.situation.StorageText;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
@@ -33,12 +30,7 @@ public final class DirectMoves {
       if (text.isEmpty() || !GuestText.lock(text.get()).isEmpty()) {
         return false;
       }
-      HostTies ties =
-          GuestTies.of(
-              GuestText.parse(sid.type(), text.get(), self, false),
-              StorageText.parse(files.tree().read("storage.cfg").orElse("")),
-              false);
-      if (ties.barrier(target).isPresent()) {
+      if (new TieFiles(files).withoutReplicas(sid, self).barrier(target).isPresent()) {
         return false;
       }
       files.moveGuest(sid, self, target);

@@ -79,6 +79,22 @@ public final class TieFiles {
     return ties(services, reread);
   }
 
+  /** Reads the ties of one guest anew, counting no replica as a copy of its disks. */
+  HostTies withoutReplicas(ServiceId sid, NodeName home) throws IOException {
+    return ties(sid, home, StorageText.parse(text("storage.cfg")), false);
+  }
+
+  private HostTies ties(
+      ServiceId sid, NodeName home, Map<String, Situation.Storage> known, boolean replicated)
+      throws IOException {
+    String text = text(HaFiles.guestPath(sid, home));
+    List<HostTies.Tie> all =
+        new ArrayList<>(
+            GuestTies.of(GuestText.parse(sid.type(), text, home, false), known, replicated).ties());
+    all.addAll(MappingTies.of(text, files.tree()::read));
+    return new HostTies(home, all);
+  }
+
   private Map<ServiceId, HostTies> ties(
       Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
 
@@ -92,13 +108,7 @@ public final class TieFiles {
       if (ties == null) {
         boolean replicated =
             !texts.jobs().isBlank() && !lookup.jobs(VmId.parse(sid.name())).isEmpty();
-        String text = text(path);
-        List<HostTies.Tie> all =
-            new ArrayList<>(
-                GuestTies.of(GuestText.parse(sid.type(), text, home, false), storages, replicated)
-                    .ties());
-        all.addAll(MappingTies.of(text, files.tree()::read));
-        ties = new HostTies(home, all);
+        ties = ties(sid, home, storages, replicated);
         answers.put(path, ties);
       }
       if (!ties.ties().isEmpty()) {

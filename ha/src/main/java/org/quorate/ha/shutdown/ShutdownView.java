@@ -38,7 +38,7 @@ public record ShutdownView(
 
   /** Whether the nodes that are not shutting down will have quorum, and so can take guests over. */
   public boolean othersTakeOver() {
-    return votes.isQuorate(others(phase -> phase == Phase.RUNNING), witnessVotes);
+    return isQuorate(others(phase -> phase == Phase.RUNNING), witnessVotes);
   }
 
   /**
@@ -63,24 +63,33 @@ public record ShutdownView(
   }
 
   private SortedSet<NodeName> waitsFor(Set<NodeName> remaining, long waitedMs) {
-    SortedSet<NodeName> members = others(phase -> true);
-    members.add(self);
+
     SortedSet<NodeName> needy = new TreeSet<>();
-    if (!quorate && !votes.isQuorate(members, witnessVotes)) {
+    if (!quorate && !isQuorate(members(), witnessVotes)) {
       return needy;
     }
     // The witness is not counted: when several nodes shut down, its host may be one of them.
-    if (servesStorage || !votes.isQuorate(remaining, false)) {
+    if (servesStorage || !isQuorate(remaining, false)) {
       needy.addAll(others(phase -> phase == Phase.STOPPING));
     }
     // With Ceph's default size 3 and min_size 2, I/O blocks once a second node is missing.
     boolean blocksStorage = servesStorage && remaining.size() < votes.nodes().size() - 1;
-    if (waitedMs < GRACE_MS && (blocksStorage || !votes.isQuorate(remaining, witnessVotes))) {
+    if (waitedMs < GRACE_MS && (blocksStorage || !isQuorate(remaining, witnessVotes))) {
       others(phase -> phase == Phase.RUNNING).stream()
           .filter(node -> servesStorage || withHaGuests.contains(node))
           .forEach(needy::add);
     }
     return needy;
+  }
+
+  private boolean isQuorate(Set<NodeName> left, boolean withWitness) {
+    return votes.count(members(), left, withWitness).isQuorate();
+  }
+
+  private Set<NodeName> members() {
+    SortedSet<NodeName> members = others(phase -> true);
+    members.add(self);
+    return members;
   }
 
   private SortedSet<NodeName> others(Predicate<Phase> wanted) {

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.quorate.corosync.conf.QuorumRules;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.probe.HealthCheck;

@@ -159,6 +159,11 @@ class ApiGuestsTest {
     Files.writeString(directory.resolve("storage.cfg"), "rbd: ceph\n");
     configure("scsi0: local:100/vm-100-disk-0.raw\n");
     assertThat(moves.move(VM, target)).isFalse();
+    Files.createDirectories(directory.resolve("mapping"));
+    Files.writeString(
+        directory.resolve("mapping/pci.cfg"), "gpu\n\tmap node=node1,path=0000:01:00.0\n");
+    configure("scsi0: ceph:vm-100-disk-0\nhostpci0: mapping=gpu\n");
+    assertThat(moves.move(VM, target)).as("the target lacks the mapped device").isFalse();
     Path file = configure("scsi0: ceph:vm-100-disk-0\n");
 
     assertThat(guests.obstacle(VM)).get().asString().contains("quorate-api is not running");

@@ -9,7 +9,9 @@ import static org.quorate.ha.shutdown.Phase.WAITING;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.quorate.corosync.conf.QuorumRules;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.lrm.Job;
 import org.quorate.ha.status.ServiceState;
@@ -22,7 +24,8 @@ class ShutdownViewTest {
   private static final NodeName B = new NodeName("b");
   private static final NodeName C = new NodeName("c");
   private static final Votes THREE = Votes.oneEach(List.of(A, B, C));
-  private static final Votes TWO_AND_WITNESS = new Votes(Map.of(A, 1, B, 1), 1, 2);
+  private static final Votes TWO_AND_WITNESS =
+      Votes.parse("quorum {\n device {\n model: net\n votes: 1\n }\n}\n").including(List.of(A, B));
   private static final long HOURS_MS = 36_000_000;
 
   private static ShutdownView of(NodeName self, Map<NodeName, Phase> others) {
@@ -88,8 +91,38 @@ class ShutdownViewTest {
   }
 
   @Test
+  void theTieBreakerDecidesWhichOfTwoNodesHasToStay() {
+    Votes votes =
+        Votes.parse(
+            """
+      nodelist {
+        node {
+          name: a
+          nodeid: 1
+        }
+        node {
+          name: b
+          nodeid: 2
+        }
+      }
+      quorum {
+        auto_tie_breaker: 1
+      }
+      """);
+    ShutdownView ofA =
+        new ShutdownView(A, votes, true, Map.of(B, RUNNING), Set.of(B), false, false);
+    ShutdownView ofB =
+        new ShutdownView(B, votes, true, Map.of(A, RUNNING), Set.of(A), false, false);
+
+    assertThat(ofA.othersTakeOver()).isFalse();
+    assertThat(ofA.waitsFor(0)).containsExactly(B);
+    assertThat(ofB.othersTakeOver()).isTrue();
+    assertThat(ofB.waitsFor(0)).isEmpty();
+  }
+
+  @Test
   void aVoteThatMakesNoQuorumIsNotKept() {
-    Votes five = new Votes(Map.of(A, 1, B, 1, C, 3), 0, 3);
+    Votes five = new Votes(new TreeMap<>(Map.of(A, 1, B, 1, C, 3)), QuorumRules.MAJORITY);
     assertThat(
             new ShutdownView(A, five, false, Map.of(B, STOPPING), Set.of(B), false, false)
                 .waitsFor(0))

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.quorate.corosync.conf.QuorumRules;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.placement.HostTies;

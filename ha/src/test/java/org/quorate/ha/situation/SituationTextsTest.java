@@ -6,6 +6,8 @@ import static org.quorate.ha.situation.Cluster.node;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.quorate.corosync.conf.QuorumRules;
+import org.quorate.corosync.conf.Votes;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 

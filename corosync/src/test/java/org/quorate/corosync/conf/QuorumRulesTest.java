@@ -1,11 +1,12 @@
-package org.quorate.ha.situation;
+package org.quorate.corosync.conf;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.quorate.ha.situation.Cluster.nodes;
 
+import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.NodeName;
 import org.quorate.testing.property.ForAll;
@@ -26,6 +27,10 @@ class QuorumRulesTest {
 
   private static boolean goesOn(Votes votes, Set<NodeName> before, int... left) {
     return votes.rules().count(votes.nodes(), before, nodes(left)).isQuorate();
+  }
+
+  private static Set<NodeName> nodes(int... ids) {
+    return Arrays.stream(ids).mapToObj(id -> new NodeName("node" + id)).collect(Collectors.toSet());
   }
 
   private static boolean goesOn(Votes votes, int... left) {

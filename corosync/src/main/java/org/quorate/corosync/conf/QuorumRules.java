@@ -1,11 +1,10 @@
-package org.quorate.ha.situation;
+package org.quorate.corosync.conf;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.model.NodeName;
 
 /**
