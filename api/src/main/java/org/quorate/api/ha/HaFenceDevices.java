@@ -2,6 +2,7 @@ package org.quorate.api.ha;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.quorate.fencing.agent.FenceEntry;
 import org.quorate.fencing.agent.FenceFile;
 import org.quorate.fencing.agent.FenceOptions;
 import org.quorate.fencing.agent.FenceSwitch;
+import org.quorate.fencing.agent.SecretOption;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
@@ -30,10 +32,8 @@ import org.quorate.model.Secret;
 
 /** {@code ha/fence.cfg} as administrators read and change it, and whether the devices answer. */
 final class HaFenceDevices {
-  /** Where passwords lie that were given here; below {@code priv}, which only root can read. */
+  /** Where secrets are kept that were given here; below {@code priv}, which only root can read. */
   private static final String SECRETS = "fence/";
-
-  private static final String PASSWORD_FILE = "password_file";
 
   private final HaResources resources;
   private final SwitchReports reports;
@@ -69,7 +69,7 @@ final class HaFenceDevices {
     row.put("device", entry.name());
     row.put("agent", entry.agent());
     Map<String, String> others = OptionView.FENCE_DEVICE.shown(call, entry.options());
-    others.keySet().removeIf(key -> key.equals(PASSWORD_FILE) || FenceEntry.isSecret(key));
+    others.keySet().removeIf(FenceEntry::isSecret);
     for (String key : List.of("ip", "username")) {
       Optional.ofNullable(others.remove(key)).ifPresent(value -> row.put(key, value));
     }
@@ -153,6 +153,7 @@ final class HaFenceDevices {
 
   private FenceFile with(FenceFile file, FenceEntry entry, Wish wish) throws IOException {
     Map<String, String> options = new LinkedHashMap<>(entry.options());
+    Map<SecretOption, Secret> secrets = new EnumMap<>(SecretOption.class);
     String others = wish.options();
     if (others != null) {
       options
@@ -163,14 +164,28 @@ final class HaFenceDevices {
                       && !Redaction.isSecretName(key)
                       && !Set.of("ip", "username").contains(key));
       read("options", () -> FenceEntry.options(others))
-          .forEach((key, value) -> options.put(key, toStore(entry, key, value)));
+          .forEach(
+              (key, sent) -> {
+                String value = toStore(entry, key, sent);
+                Optional<SecretOption> secret = SecretOption.of(key);
+                secret.ifPresent(replaced -> replaced.removeFrom(options));
+                if (secret.isPresent() && secret.get().isValue(key)) {
+                  secrets.put(secret.get(), Secret.of(value));
+                } else {
+                  options.put(key, value);
+                }
+              });
     }
     String ip = wish.ip();
     put(options, "ip", ip == null ? null : toStore(entry, "ip", ip));
     put(options, "username", wish.username());
-    if (wish.password() != null) {
-      options.keySet().removeAll(Set.of("password", "passwd"));
-      options.put(PASSWORD_FILE, SECRETS + entry.name());
+    Secret password = wish.password();
+    if (password != null) {
+      secrets.put(SecretOption.PASSWORD, password);
+    }
+    for (SecretOption secret : secrets.keySet()) {
+      secret.removeFrom(options);
+      options.put(secret.fileKey(), secretFile(entry.name(), secret));
     }
     String agent = wish.agent();
     List<String> nodes = wish.nodes();
@@ -182,12 +197,17 @@ final class HaFenceDevices {
             options,
             nodes == null ? entry.connections() : connections(entry, nodes));
     FenceFile after = read("options", () -> file.with(wanted));
-    Secret password = wish.password();
-    if (password != null) {
+    for (Map.Entry<SecretOption, Secret> secret : secrets.entrySet()) {
+      String path = "priv/" + secretFile(entry.name(), secret.getKey());
       resources.files().tree().directories("priv/fence");
-      resources.files().tree().write("priv/" + SECRETS + entry.name(), password.reveal() + "\n");
+      resources.files().tree().write(path, secret.getValue().reveal() + "\n");
     }
     return after;
+  }
+
+  /** Relative to {@code priv}; no device has an {@code @} in its name. */
+  private static String secretFile(String device, SecretOption secret) {
+    return SECRETS + device + (secret == SecretOption.PASSWORD ? "" : "@" + secret.key());
   }
 
   private static void put(Map<String, String> options, String key, @Nullable String value) {
@@ -238,8 +258,11 @@ final class HaFenceDevices {
         .fence(
             file -> {
               FenceEntry entry = existing(file, name);
-              if ((SECRETS + name).equals(entry.options().get(PASSWORD_FILE))) {
-                resources.files().tree().remove("priv/" + SECRETS + name);
+              for (SecretOption secret : SecretOption.values()) {
+                String own = secretFile(name, secret);
+                if (secret.file(entry.options()).filter(own::equals).isPresent()) {
+                  resources.files().tree().remove("priv/" + own);
+                }
               }
               return file.without(name);
             });

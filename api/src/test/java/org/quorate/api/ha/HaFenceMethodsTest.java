@@ -66,6 +66,31 @@ class HaFenceMethodsTest extends HaStory {
   }
 
   @Test
+  void secretsAmongTheOptionsAreStoredWhereOnlyRootReadsThem() throws IOException {
+    write("ha/fence.cfg", "device pdu fence_apc_snmp community=old passwd=old\n");
+    String pdu = DEVICES + "/pdu";
+    call(Verb.PUT, pdu, Map.of("options", "community=c snmp-priv-passwd=x password=p"));
+    call(Verb.PUT, pdu, Map.of("options", "snmp_version=3"));
+    assertThat(file())
+        .isEqualTo(
+            "device pdu fence_apc_snmp password_file=fence/pdu community_file=fence/pdu@community"
+                + " snmp_priv_passwd_file=fence/pdu@snmp_priv_passwd"
+                + " snmp_version=3\n");
+    assertThat(directory.resolve("priv/fence/pdu@community")).hasContent("c");
+    assertThat(directory.resolve("priv/fence/pdu@snmp_priv_passwd")).hasContent("x");
+    assertThat(directory.resolve("priv/fence/pdu")).hasContent("p");
+    call(Verb.DELETE, pdu, Map.of());
+    assertThat(directory.resolve("priv/fence")).isEmptyDirectory();
+  }
+
+  @Test
+  void aSecretsFileReplacesTheSecret() throws IOException {
+    write("ha/fence.cfg", "device pdu fence_apc_snmp community=old\n");
+    call(Verb.PUT, DEVICES + "/pdu", Map.of("options", "community_file=snmp"));
+    assertThat(file()).isEqualTo("device pdu fence_apc_snmp community_file=snmp\n");
+  }
+
+  @Test
   void aNewAddressOrUserReplacesTheOptionsOlderName() throws IOException {
     write("ha/fence.cfg", "device bmc1 fence_ipmilan ipaddr=10.0.0.1 login=a\n");
     call(Verb.PUT, BMC, Map.of("ip", "10.0.0.2", "username", "b"));

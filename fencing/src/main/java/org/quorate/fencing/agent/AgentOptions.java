@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -14,33 +14,36 @@ import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.Flag;
 import org.quorate.model.io.ReadLimit;
 
 /** What an agent is given: its standard input and environment. */
 final class AgentOptions {
-  /** Our own key: a file below the directory of secrets whose first line is the password. */
-  private static final String PASSWORD_FILE = "password_file";
-
-  private static final int PASSWORD_FILE_MAX = 4096;
+  private static final int SECRET_FILE_MAX = 4096;
 
   /** Keys that would change what is done, or write somewhere; an agent's other options pass. */
   private static final Set<String> REFUSED = Set.of("action", "option", "debug", "debug_file");
 
-  /** Hides the reason of a failure, which tells an agent that failed from one that says "off". */
-  private static final String QUIET = "quiet";
+  /**
+   * {@code quiet} hides the reason of a failure, which tells an agent that failed from one that
+   * says "off". With the others an agent asks no device and exits with 0, which would read as "on".
+   */
+  private static final Set<String> LEFT_OUT = Set.of("quiet", "help", "version");
+
+  /** Flags that are off by default, and that the agents take for on with any value, 0 too. */
+  private static final Set<String> ON_IF_PRESENT =
+      Set.of(
+          "missing_as_off",
+          "port_as_ip",
+          "ssl_insecure",
+          "notls",
+          "tls1.0",
+          "inet4_only",
+          "inet6_only");
 
   /** Names of options that hold a secret, of all agents. */
   static final Pattern SECRETS =
       Pattern.compile(".*(pass|secret|key|kg|community|token|identity).*");
-
-  /** These agents remember the first outlet: of a list they switch and read only that one. */
-  private static final Set<String> SINGLE_OUTLET =
-      Set.of(
-          "fence_apc_snmp",
-          "fence_eaton_snmp",
-          "fence_ipdu",
-          "fence_lindypdu",
-          "fence_tripplite_snmp");
 
   private final Path secrets;
   private final HelperPrograms helpers;
@@ -63,11 +66,17 @@ final class AgentOptions {
     Map<String, String> options = new LinkedHashMap<>(device.options());
     Map<String, String> environment = new TreeMap<>(ENVIRONMENT);
     refuse(options);
-    refuseOutletList(device);
-    options.remove(QUIET);
-    String file = options.remove(PASSWORD_FILE);
-    if (file != null) {
-      options.put("password", secret(file));
+    Optional<String> falseOff = SwitchTarget.falseOff(device);
+    if (falseOff.isPresent()) {
+      throw new InvalidInput(falseOff.get());
+    }
+    options.entrySet().removeIf(option -> isMisread(option.getKey(), option.getValue()));
+    for (SecretOption secret : SecretOption.values()) {
+      Optional<String> file = secret.file(options);
+      if (file.isPresent()) {
+        secret.removeFrom(options);
+        options.put(secret.key(), read(secret, file.get()));
+      }
     }
     helpers.hideSecrets(device.agent(), options, environment);
     StringBuilder input = new StringBuilder();
@@ -78,25 +87,16 @@ final class AgentOptions {
 
   /** What nobody may set, whoever writes the file. */
   static void refuse(Map<String, String> options) {
-    for (String key : REFUSED) {
-      if (options.containsKey(key)) {
+    for (String key : options.keySet()) {
+      if (REFUSED.contains(SwitchTarget.canonicalName(key))) {
         throw new InvalidInput("'" + key + "' may not be set in ha/fence.cfg");
       }
     }
   }
 
-  private static void refuseOutletList(FenceSwitch device) {
-    Map<String, String> options = device.options();
-    String separator =
-        options.getOrDefault("plug_separator", options.getOrDefault("plug-separator", ","));
-    for (String key : List.of("plug", "port")) {
-      String outlets = options.getOrDefault(key, "");
-      if (SINGLE_OUTLET.contains(device.agent()) && outlets.contains(separator)) {
-        throw new InvalidInput(
-            "%s would switch only the first outlet of '%s': write one connect line for each outlet"
-                .formatted(device.agent(), Quoted.of(outlets)));
-      }
-    }
+  private static boolean isMisread(String key, String value) {
+    String name = SwitchTarget.canonicalName(key);
+    return LEFT_OUT.contains(name) || (ON_IF_PRESENT.contains(name) && !Flag.isOn(value));
   }
 
   /**
@@ -109,15 +109,15 @@ final class AgentOptions {
     return quoted || blankAtTheEnd ? '"' + value + '"' : value;
   }
 
-  private String secret(String file) throws IOException {
+  private String read(SecretOption secret, String file) throws IOException {
     Path path = secrets.resolve(file).normalize();
     if (Path.of(file).isAbsolute() || !path.startsWith(secrets.normalize())) {
       throw new InvalidInput(
-          "password_file '" + Quoted.of(file) + "' must be a path relative to " + secrets);
+          secret.fileKey() + " '" + Quoted.of(file) + "' must be a path relative to " + secrets);
     }
-    if (!Files.isRegularFile(path) || Files.size(path) > PASSWORD_FILE_MAX) {
+    if (!Files.isRegularFile(path) || Files.size(path) > SECRET_FILE_MAX) {
       throw new InvalidInput(
-          "password_file '" + Quoted.of(file) + "': no such small file in " + secrets);
+          secret.fileKey() + " '" + Quoted.of(file) + "': no such small file in " + secrets);
     }
     return FileText.of(ReadLimit.DEFAULT.readBytes(path)).text().lines().findFirst().orElse("");
   }
@@ -130,12 +130,19 @@ final class AgentOptions {
         shown = shown.replace(option.getValue(), "***");
       }
     }
-    String file = device.options().get(PASSWORD_FILE);
+    for (SecretOption secret : SecretOption.values()) {
+      String value = readIfPossible(secret, device);
+      shown = value.isEmpty() ? shown : shown.replace(value, "***");
+    }
+    return shown;
+  }
+
+  private String readIfPossible(SecretOption secret, FenceSwitch device) {
+    Optional<String> file = secret.file(device.options());
     try {
-      String password = file == null ? "" : secret(file);
-      return password.isEmpty() ? shown : shown.replace(password, "***");
+      return file.isPresent() ? read(secret, file.get()) : "";
     } catch (IOException | InvalidInput unreadable) {
-      return shown;
+      return "";
     }
   }
 }

@@ -72,7 +72,7 @@ public final class AgentRunner {
 
   /**
    * @param agents where the programs are: {@code /usr/sbin}
-   * @param secrets where a {@code password_file} is looked up: {@code /etc/pve/priv}
+   * @param secrets where the file of a {@link SecretOption} is looked up: {@code /etc/pve/priv}
    * @param run a directory in memory that only root can write: {@code /run/quorate}; may be mounted
    *     {@code noexec}
    */

@@ -24,8 +24,8 @@ import org.quorate.model.NodeName;
  * The number after the colon is the priority, 1 if there is none: the smallest is tried first,
  * switches of one priority (two power supplies) must all go off, larger numbers are the fallback.
  * It may stand at the device or at the connection; the connection's counts. All other words are
- * options of the agent. {@code password_file} is read by the runner, relative to {@code
- * /etc/pve/priv}, which only root can read, while fence.cfg itself is readable by the group
+ * options of the agent. The file of a {@link SecretOption} is read by the runner, relative to
+ * {@code /etc/pve/priv}, which only root can read, while fence.cfg itself is readable by the group
  * www-data.
  *
  * @param switches those of each node, without any that a bad line concerns

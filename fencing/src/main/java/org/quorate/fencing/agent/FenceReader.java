@@ -24,7 +24,7 @@ import org.quorate.model.Quoted;
 final class FenceReader {
   private static final Pattern NAME =
       Pattern.compile("([A-Za-z0-9][A-Za-z0-9_.-]{0,62})(?::([0-9]{1,4}))?");
-  private static final Pattern OPTION = Pattern.compile("([A-Za-z0-9][A-Za-z0-9_-]{0,62})=(.*)");
+  private static final Pattern OPTION = Pattern.compile("([A-Za-z0-9][A-Za-z0-9_.-]{0,62})=(.*)");
   private static final Pattern NODE = Pattern.compile("\\snode=\"?([A-Za-z0-9.-]+)");
   static final String OPTIONS = "options";
   private static final int PRIORITY_DEFAULT = 1;

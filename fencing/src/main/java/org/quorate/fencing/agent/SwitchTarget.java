@@ -18,6 +18,9 @@ import org.quorate.model.config.Flag;
 record SwitchTarget(String controller, Map<String, String> selectors) {
   private static final String PLUG = "plug";
 
+  /** Makes the plug the address of a BMC, so that one device line serves all nodes. */
+  private static final String PORT_AS_IP = "port_as_ip";
+
   /** The deprecated names that the agents still accept. */
   private static final Map<String, String> ALIASES =
       Map.of("ipaddr", "ip", "port", PLUG, "udpport", "ipport", "login", "username");
@@ -41,7 +44,13 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
     options
         .keySet()
         .removeIf(key -> FenceEntry.isSecret(key) || CONNECTION_OPTIONS.matcher(key).matches());
-    if (one.isIpmi() || one.agent().equals(REDFISH)) {
+    boolean bmc = one.isIpmi() || one.agent().equals(REDFISH);
+    boolean plugIsAddress = Flag.isOn(options.getOrDefault(PORT_AS_IP, "0"));
+    options.remove(PORT_AS_IP);
+    // An agent that has outlets ignores the option, and requires an address.
+    if (plugIsAddress && options.containsKey(PLUG) && (bmc || address == null)) {
+      address = options.remove(PLUG);
+    } else if (bmc) {
       options.remove(PLUG);
     }
     options.computeIfPresent(PLUG, (key, plug) -> plug.replaceFirst("^0+(?=[0-9]+$)", ""));

@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.fencing.ledger.AgentSaid;
 import org.quorate.fencing.ledger.FenceAction;
 
@@ -256,6 +258,46 @@ class AgentRunnerTest {
     assertThat(Files.readAllBytes(directory.resolve("ipmitool.key")))
         .containsExactly(0x27, 0xff, 0x6b, 0x0d, 0x0a);
     assertThat(directory.resolve("ipmitool.arguments")).hasContent("-P  -E -K\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"password", "community", "snmp_priv_passwd", "hexadecimal_kg"})
+  void everySecretCanBeReadFromAFileAndIsNotShown(String secret) throws Exception {
+    Files.writeString(Files.createDirectories(directory.resolve("priv")).resolve("s"), "hu h\n");
+    agent("fence_test", "cat > \"$0.in\"; echo 'bad: hu h'; exit 1");
+    for (String key : List.of(secret + "_file", secret.replace('_', '-') + "-file")) {
+      AgentResult result = run(device(Map.of(key, "s", secret.replace('_', '-'), "old")), STATUS);
+      assertThat(directory.resolve("fence_test.in")).hasContent(secret + "=hu h\naction=status\n");
+      assertThat(result.detail()).endsWith(": ***");
+      assertThat(run(device(Map.of(key, "../s")), STATUS).detail())
+          .startsWith(secret + "_file '../s' must be a path relative to");
+    }
+  }
+
+  /** The agents only look whether these are present, and exit with 0 for the last two. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "missing_as_off=0",
+        "missing-as-off=no",
+        "ssl_insecure=0",
+        "ssl-insecure=false",
+        "inet6_only=0",
+        "port_as_ip=0",
+        "version=1",
+        "help=1"
+      })
+  void anOptionThatTheAgentWouldMisreadIsLeftOut(String option) throws Exception {
+    agent("fence_test", "cat > \"$0.in\"");
+    run(device(FenceEntry.options(option)), STATUS);
+    assertThat(directory.resolve("fence_test.in")).hasContent("action=status\n");
+  }
+
+  @Test
+  void aDebugFileIsRefusedInEitherSpelling() throws Exception {
+    agent("fence_test", "exit 0");
+    assertThat(run(device(Map.of("debug-file", "log")), STATUS).detail())
+        .isEqualTo("'debug-file' may not be set in ha/fence.cfg");
   }
 
   private void agent(String name, String script) throws IOException {

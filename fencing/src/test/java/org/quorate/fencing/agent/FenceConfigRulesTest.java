@@ -159,4 +159,30 @@ class FenceConfigRulesTest {
         .isNotEqualTo(one.fingerprint());
     assertThat(one.with("password", "y").fingerprint()).isEqualTo(one.fingerprint());
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fence_ipmilan", "fence_redfish", "fence_ilo"})
+  void withPortAsIpThePlugIsTheAddressOfABmc(String agent) {
+    String text =
+        """
+        device bmc %s port_as_ip=1
+        connect bmc node=node1 plug=10.0.0.101
+        connect bmc node=node2 port=10.0.0.102
+        """
+            .formatted(agent);
+    FenceConfig config = FenceConfig.parse(text);
+    assertThat(config.problems()).isEmpty();
+    assertThat(config.of(NODE1).getFirst().controllerId())
+        .isNotEqualTo(config.of(NODE2).getFirst().controllerId());
+    String sameBmc = "device c " + agent + " ip=10.0.0.101\nconnect c node=node3";
+    assertThat(FenceConfig.parse(text + sameBmc).switches()).containsOnlyKeys(NODE2);
+  }
+
+  @Test
+  void anOptionsNameMayHaveADot() {
+    FenceConfig config =
+        FenceConfig.parse("device a fence_ilo2 ip=10.0.0.1 tls1.0=1\nconnect a node=node1");
+    assertThat(config.problems()).isEmpty();
+    assertThat(config.of(NODE1).getFirst().options()).containsEntry("tls1.0", "1");
+  }
 }

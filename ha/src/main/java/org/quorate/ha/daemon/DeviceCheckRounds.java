@@ -15,6 +15,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
+import org.quorate.fencing.agent.SecretOption;
 import org.quorate.fencing.ledger.Moment;
 import org.quorate.ha.fencing.CheckSchedule;
 import org.quorate.ha.fencing.device.FenceControl;
@@ -140,15 +141,16 @@ final class DeviceCheckRounds implements Rounds.Round {
   /** Changes with the node's return and with the secrets, which the fingerprint leaves out. */
   private String occasion(FenceStates.Checked one) throws IOException {
     Map<String, String> options = one.device().options();
-    return absences.getOrDefault(one.node(), 0L)
-        + " "
-        + options.hashCode()
-        + " "
-        + passwordHash(options.get("password_file"));
+    StringBuilder occasion =
+        new StringBuilder(absences.getOrDefault(one.node(), 0L) + " " + options.hashCode());
+    for (SecretOption secret : SecretOption.values()) {
+      occasion.append(' ').append(secretHash(secret.file(options).orElse(null)));
+    }
+    return occasion.toString();
   }
 
   /** 0 for a file that the agent cannot use either; the check then says why. */
-  private int passwordHash(@Nullable String file) throws IOException {
+  private int secretHash(@Nullable String file) throws IOException {
     if (file == null || file.contains("..") || !control.files().tree().exists("priv/" + file)) {
       return 0;
     }

@@ -128,4 +128,9 @@ final class AgentHost implements BeforeEachCallback, AfterEachCallback {
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as("%s: %s", List.of(argv), output).isZero();
   }
+
+  /** Where the files of secrets are looked up. */
+  Path secrets() {
+    return directory;
+  }
 }

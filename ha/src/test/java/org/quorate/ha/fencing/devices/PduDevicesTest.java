@@ -51,6 +51,20 @@ class PduDevicesTest {
     assertThat(host.runDirectory()).isEmptyDirectory();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"2c", "3"})
+  void theSecretsCanBeInFiles(String version) throws Exception {
+    Path secrets = host.secrets();
+    Files.writeString(secrets.resolve("community"), ApcPdu.COMMUNITY);
+    Files.writeString(secrets.resolve("privacy"), ApcPdu.PRIVACY);
+    String device =
+        new ApcPdu(host)
+            .device(version)
+            .replaceFirst("community=.*", "community_file=community")
+            .replaceFirst("snmp_priv_passwd=.*", "snmp_priv_passwd_file=privacy");
+    assertThat(host.ask(device(device, "plug=3"), STATUS).said()).isEqualTo(AgentSaid.ON);
+  }
+
   /** Net-snmp's programs erase secrets from their arguments soon, so a look could miss them. */
   private static String recorder(Path directory, String program) throws Exception {
     Path script = directory.resolve(program);
@@ -83,7 +97,7 @@ class PduDevicesTest {
     options.put(key, "1,2");
     AgentResult off = host.ask(new FenceSwitch("pdu", "fence_apc_snmp", options, 1), OFF);
     assertThat(off.said()).isEqualTo(AgentSaid.UNKNOWN);
-    assertThat(off.detail()).contains("one connect line for each outlet");
+    assertThat(off.detail()).contains("one 'connect' line for each outlet");
     assertThat(pdu.isOn(1)).isTrue();
   }
 
