@@ -126,6 +126,10 @@ record Cabling(List<String> links, List<String> vlans, List<String> limits) {
     }
     for (String uplink : bridge.uplinks()) {
       String share = name(uplink + "." + tag);
+      if (!own.equals(bridge.masters().get(share))) {
+        refuseUsedVlan(tap, tag, bridge, share);
+        refuseUsedVlan(tap, tag, bridge, tap.bridge() + "." + tag);
+      }
       if (!bridge.interfaces().contains(share)) {
         links.add("link add link " + uplink + " name " + share + " type vlan id " + tag);
       }
@@ -135,6 +139,25 @@ record Cabling(List<String> links, List<String> vlans, List<String> limits) {
     }
     links.add("link set dev " + own + " up");
     return own;
+  }
+
+  /**
+   * All frames of the VLAN will go from the uplink to the VLAN bridge. Whatever receives them now
+   * would be cut off: the host, perhaps its Corosync link, or the guests of another bridge.
+   */
+  private static void refuseUsedVlan(Tap tap, int tag, Switch bridge, String vlan) {
+    if (bridge.addressed().contains(vlan)) {
+      throw new InvalidInput(
+          "%s: tag %d would disconnect the host's address on '%s': move the address to a bridge '%s' in /etc/network/interfaces"
+              .formatted(tap.name(), tag, vlan, vlanBridge(tap.bridge(), tag)));
+    }
+    String master = bridge.masters().get(vlan);
+    // The VLAN bridge of a bridge that the uplink has left does not need it any more.
+    if (master != null && (!master.endsWith("v" + tag) || bridge.addressed().contains(master))) {
+      throw new InvalidInput(
+          "%s: tag %d would disconnect '%s' from its port '%s': connect the card to '%s' without a tag"
+              .formatted(tap.name(), tag, master, vlan, master));
+    }
   }
 
   private static String name(String name) {

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.quorate.model.io.ReadLimit;
@@ -15,11 +17,20 @@ import org.quorate.model.io.ReadLimit;
  * @param aware whether it keeps virtual networks apart itself (VLAN aware)
  * @param uplinks its ports that lead out of the host
  * @param interfaces all interfaces of the host
+ * @param masters the bridge or bond of each VLAN interface ({@code eno1.5}) that is a port of one
+ * @param addressed the interfaces on which the host has an address; may be empty without VLANs
  */
-record Switch(boolean aware, List<String> uplinks, Set<String> interfaces) {
+record Switch(
+    boolean aware,
+    List<String> uplinks,
+    Set<String> interfaces,
+    Map<String, String> masters,
+    Set<String> addressed) {
   Switch {
     uplinks = List.copyOf(uplinks);
     interfaces = Set.copyOf(interfaces);
+    masters = Map.copyOf(masters);
+    addressed = Set.copyOf(addressed);
   }
 
   /**
@@ -33,7 +44,21 @@ record Switch(boolean aware, List<String> uplinks, Set<String> interfaces) {
         names(all.resolve(bridge).resolve("brif")).stream()
             .filter(port -> leadsOut(all.resolve(port)))
             .toList();
-    return new Switch(aware, uplinks, names(all));
+    Set<String> interfaces = names(all);
+    List<String> vlans = interfaces.stream().filter(name -> name.contains(".")).toList();
+    Map<String, String> masters = new HashMap<>();
+    for (String vlan : vlans) {
+      Path master = all.resolve(vlan).resolve("master");
+      if (Files.isSymbolicLink(master)) {
+        masters.put(vlan, String.valueOf(Files.readSymbolicLink(master).getFileName()));
+      }
+    }
+    return new Switch(
+        aware,
+        uplinks,
+        interfaces,
+        masters,
+        vlans.isEmpty() ? Set.of() : HostIsolation.addressed());
   }
 
   /** A network card, a bond of them, or a VLAN on one: not a guest's or container's cable. */

@@ -6,18 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 
 /** Which commands plug a card into its virtual network. */
 class CablingTest {
-  private static final Switch AWARE = new Switch(true, List.of("eno1"), Set.of("eno1", "vmbr0"));
-  private static final Switch PLAIN = new Switch(false, List.of("eno1"), Set.of("eno1", "vmbr0"));
+  private static final Switch AWARE =
+      new Switch(true, List.of("eno1"), Set.of("eno1", "vmbr0"), Map.of(), Set.of());
+  private static final Switch PLAIN =
+      new Switch(false, List.of("eno1"), Set.of("eno1", "vmbr0"), Map.of(), Set.of());
 
   private static Tap tap(int tag, String trunks) {
     return new Tap(
@@ -79,7 +84,13 @@ class CablingTest {
         .contains("link set dev tap100i0 master vmbr0v5")
         .noneMatch(command -> command.contains("dev vmbr0 "));
     assertThat(first.vlans()).isEmpty();
-    Switch made = new Switch(false, List.of("eno1"), Set.of("eno1", "vmbr0", "vmbr0v5", "eno1.5"));
+    Switch made =
+        new Switch(
+            false,
+            List.of("eno1"),
+            Set.of("eno1", "vmbr0", "vmbr0v5", "eno1.5"),
+            Map.of("eno1.5", "vmbr0v5"),
+            Set.of("vmbr0v5"));
     assertThat(Cabling.of(tap(5, ""), made).links())
         .noneMatch(command -> command.startsWith("link add"));
     assertThat(Cabling.of(tap(0, ""), PLAIN).links())
@@ -98,8 +109,33 @@ class CablingTest {
     Files.createDirectories(all.resolve("eno1/device"));
     Files.createDirectories(all.resolve("vmbr0/bridge"));
     Files.writeString(all.resolve("vmbr0/bridge/vlan_filtering"), "1\n");
+    Files.createSymbolicLink(all.resolve("bond0.7/master"), Path.of("../vmbr0"));
     Switch found = Switch.of(all, "vmbr0");
     assertThat(found.aware()).isTrue();
     assertThat(found.uplinks()).containsExactly("bond0.7", "eno1");
+    assertThat(found.masters()).isEqualTo(Map.of("bond0.7", "vmbr0"));
+  }
+
+  private static Switch plain(Map<String, String> masters, Set<String> addressed) {
+    return new Switch(false, List.of("eno1"), Set.of("eno1", "vmbr0"), masters, addressed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"eno1.5", "vmbr0.5"})
+  void aVlanIsNotTakenFromTheHostOrFromAnotherBridge(String vlan) {
+    Switch addressed = plain(Map.of(), Set.of(vlan));
+    assertThatThrownBy(() -> Cabling.of(tap(5, ""), addressed))
+        .isInstanceOf(InvalidInput.class)
+        .hasMessageContaining("the host's address on '" + vlan + "'");
+    assertThatThrownBy(() -> Cabling.of(tap(5, ""), plain(Map.of(vlan, "vmbr5"), Set.of())))
+        .isInstanceOf(InvalidInput.class)
+        .hasMessageContaining("connect the card to 'vmbr5' without a tag");
+    assertThat(Cabling.of(tap(6, ""), addressed).links()).contains("link set dev vmbr0v6 up");
+  }
+
+  @Test
+  void aVlanFollowsItsUplinkToAnotherBridge() {
+    assertThat(Cabling.of(tap(5, ""), plain(Map.of("eno1.5", "vmbr1v5"), Set.of())).links())
+        .contains("link set dev eno1.5 master vmbr0v5");
   }
 }
