@@ -12,12 +12,27 @@ import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.Sites;
 
 /** What was skipped, or read with a guess, in the files of the HA manager that people edit. */
 public final class HaFileNotices {
+  /**
+   * Of the line {@code ha} in quorate.cfg. Its readers skip others, which a later release may add.
+   */
+  private static final List<String> SETTINGS =
+      List.of(
+          "profile",
+          "lease",
+          "guests-first",
+          "watchdog",
+          "watchdog-timeout",
+          "reservations",
+          "absorb",
+          "enforce");
+
   private final HaFiles files;
 
   /** By file: what its reader has to say. */
@@ -56,8 +71,21 @@ public final class HaFileNotices {
       }
     }
     refusal(notices, HaFiles.DATACENTER, new PlacementFiles(files)::settings);
-    refusal(notices, ProfileFiles.QUORATE, new ProfileFiles(files)::settings);
+    refusal(notices, ProfileFiles.QUORATE, this::quorateSettings);
     return notices;
+  }
+
+  private Object quorateSettings() throws IOException {
+    ProfileFiles profile = new ProfileFiles(files);
+    var settings = profile.settings();
+    for (String key : profile.line().keySet()) {
+      if (!SETTINGS.contains(key)) {
+        throw new InvalidInput(
+            "'%s' of 'ha' is not known and has no effect: use %s"
+                .formatted(Quoted.of(key), String.join(", ", SETTINGS)));
+      }
+    }
+    return settings;
   }
 
   private static void add(List<FileNotice> notices, String path, FileText file) {

@@ -25,12 +25,15 @@ public final class ProfileFiles {
    * @throws org.quorate.model.InvalidInput naming what is wrong in it
    */
   public ProfileSettings settings() throws IOException {
-    Map<String, String> line =
-        files
-            .line(QUORATE, "ha")
-            .map(text -> PropertyString.parse(text, "profile").asMap())
-            .orElse(Map.of());
-    return ProfileSettings.of(line);
+    return ProfileSettings.of(line());
+  }
+
+  /** The settings as they are written, also those that are not known. */
+  Map<String, String> line() throws IOException {
+    return files
+        .line(QUORATE, "ha")
+        .map(text -> PropertyString.parse(text, "profile").asMap())
+        .orElse(Map.of());
   }
 
   public RingFacts ring() throws IOException {

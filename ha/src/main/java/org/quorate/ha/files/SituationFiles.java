@@ -30,7 +30,6 @@ import org.quorate.ha.status.StartReport;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
-import org.quorate.model.config.PropertyString;
 
 /** Reads a whole cluster as its files tell; what no file tells comes from whoever asks. */
 public final class SituationFiles {
@@ -94,11 +93,7 @@ public final class SituationFiles {
    * @throws InvalidInput naming what is wrong in {@code quorate.cfg}
    */
   public Promise promise() throws IOException {
-    return Promise.of(
-        files
-            .line(ProfileFiles.QUORATE, "ha")
-            .map(text -> PropertyString.parse(text, "profile").asMap())
-            .orElse(Map.of()));
+    return Promise.of(new ProfileFiles(files).line());
   }
 
   /**

@@ -137,6 +137,21 @@ class HaFilesTest {
   }
 
   @Test
+  void aMistypedSettingOfQuorateIsNamed() throws IOException {
+    String known =
+        "ha: fast,lease=20,guests-first=1,watchdog=none,watchdog-timeout=8,reservations=san"
+            + ",absorb=1,enforce=warn";
+    write("quorate.cfg", known + "\n");
+    assertThat(new HaFileNotices(files).read()).isEmpty();
+    write("quorate.cfg", "ha: lease=20,watchdog_timeout=20\n");
+    assertThat(new HaFileNotices(files).read())
+        .singleElement()
+        .asString()
+        .contains("'watchdog_timeout' of 'ha' is not known and has no effect", "watchdog-timeout");
+    assertThat(new ProfileFiles(files).settings().leaseSeconds()).isEqualTo(20);
+  }
+
+  @Test
   void directoriesBelowNodesThatAreNoNodesArePassedOver() throws IOException {
     Files.createDirectories(directory.resolve("nodes/alpha.old/qemu-server"));
     write("nodes/alpha.old/qemu-server/100.conf", "memory: 96\n");
