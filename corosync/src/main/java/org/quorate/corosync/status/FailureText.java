@@ -75,26 +75,26 @@ public final class FailureText {
 
   private static String more(ClusterStatus status) {
     int bearable = bearable(status, true);
-    String bears = "It bears the loss of " + nodes(bearable) + ".";
+    String bears = "The cluster tolerates " + failures(bearable) + ".";
     if (witnessVotes(status) > 0) {
       int without = bearable(status, false);
       bears +=
           without < 0
-              ? " It does not bear the loss of the witness."
-              : " Without the witness it would bear the loss of " + nodes(without) + ".";
+              ? " It loses quorum if the witness fails."
+              : " Without the witness it would tolerate " + failures(without) + ".";
     } else if (status.votes().has(VoteFlag.DEVICE_REGISTERED)) {
-      bears += " The witness does not give its vote: see 'pvecm qdevice status'.";
+      bears += " The witness does not vote: see 'pvecm qdevice status'.";
     } else if (status.absent().isEmpty() && status.members().size() % 2 == 0) {
-      bears += " With a witness it would bear one more: 'pvecm qdevice setup ADDRESS'.";
+      bears += " With a witness it would tolerate one more: 'pvecm qdevice setup ADDRESS'.";
     }
     return bears + "\n";
   }
 
-  private static String nodes(int count) {
+  private static String failures(int count) {
     return switch (count) {
-      case 0 -> "no more node";
-      case 1 -> "1 more node";
-      default -> count + " more nodes";
+      case 0 -> "no more node failures";
+      case 1 -> "1 more node failure";
+      default -> count + " more node failures";
     };
   }
 }

@@ -70,14 +70,14 @@ class FailureTextTest {
             Failures
             --------
             3 of 3 votes are here, 2 are needed: the cluster may act.
-            It bears the loss of 1 more node.
+            The cluster tolerates 1 more node failure.
             """);
     assertThat(FailureText.of(whole(2, 0)))
-        .contains("It bears the loss of no more node. With a witness it would bear one more");
+        .contains("tolerates no more node failures. With a witness it would tolerate one more");
     assertThat(FailureText.of(whole(2, 1)))
-        .contains("1 more node. Without the witness it would bear the loss of no more node.");
+        .contains("1 more node failure. Without the witness it would tolerate no more node");
     assertThat(FailureText.of(status(2, 1, 1, Set.of())))
-        .contains("It does not bear the loss of the witness.");
+        .contains("It loses quorum if the witness fails.");
   }
 
   @Test
