@@ -3,10 +3,8 @@ package org.quorate.ha.forecast;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.quorate.ha.Answers;
-import org.quorate.ha.Attendance;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Question;
 import org.quorate.ha.Step;
@@ -139,7 +137,7 @@ final class Daemons {
             world.provenOff,
             world.placement,
             false,
-            new Attendance(Map.of(), world.situation.status().unresponsive()));
+            world.attendance());
     var done = Step.untilDone(answers -> Crm.step(crm, reading, answers), this::answer);
     crm = done.memory();
     done.commands().forEach(this::carryOut);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.Attendance;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockAnswer;
 import org.quorate.ha.LockName;
@@ -458,6 +459,15 @@ final class Rehearsal {
                 lock.getValue().node().equals(node)
                     && !lock.getKey().equals(LockName.MANAGER)
                     && !lock.getKey().equals(LockName.agent(node)));
+  }
+
+  /** What every node has seen of the others. A foreign master counts from its own beginning. */
+  Attendance attendance() {
+    Map<NodeName, Long> absentSinceMs = new HashMap<>();
+    if (lossMs.isPresent() && !pace.equals(Pace.ROUNDS)) {
+      lost.forEach(node -> absentSinceMs.put(node, lossMs.getAsLong()));
+    }
+    return new Attendance(absentSinceMs, situation.status().unresponsive());
   }
 
   List<NodeReading> nodes() {

@@ -44,6 +44,17 @@ class ForecastTest {
   }
 
   @Test
+  void aNewMasterCountsFromTheLossUnlessItMayBeAForeignOne() {
+    for (Cluster cluster : List.of(Cluster.of(2, 16).witness(), Cluster.of(3, 16))) {
+      cluster.withoutFenceDevices().guest(100, 1, 2);
+      assertThat(Forecast.of(cluster.now(), nodes(1), Pace.WATCHING).endsMs())
+          .isBetween(115_000L, 145_000L);
+      assertThat(Forecast.of(cluster.now(), nodes(1), Pace.ROUNDS).endsMs())
+          .isGreaterThan(170_000L);
+    }
+  }
+
+  @Test
   void aLostMasterIsReplacedFirst() {
     Forecast forecast =
         Forecast.of(Cluster.of(3, 16).guest(100, 1, 2).now(), nodes(1), Pace.WATCHING);
