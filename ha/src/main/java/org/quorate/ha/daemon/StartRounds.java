@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -18,6 +17,7 @@ import org.quorate.ha.files.StartReportJson;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.round.StartWatch;
+import org.quorate.ha.round.WaitReasons;
 import org.quorate.ha.status.StartReport;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watch.Rounds;
@@ -43,6 +43,7 @@ final class StartRounds implements Rounds.Round {
   private final StartWatch watch;
   private final Supplier<Optional<LrmRounds.LastRound>> lrm;
   private final Runnable wakeLrm;
+  private final WaitReasons reasons = new WaitReasons();
 
   /** What was last shown; null = nothing yet. */
   private @Nullable StartReport shown;
@@ -107,23 +108,21 @@ final class StartRounds implements Rounds.Round {
 
   private void show(StartReport report) {
     long now = node.monotonicMs().getAsLong();
-    StartReport before = shown;
-    if (report.equals(before) && now - shownMs < SHOWN_AGAIN_MS
+    if (report.equals(shown) && now - shownMs < SHOWN_AGAIN_MS
         || !node.cluster().publish(StartReportJson.KEY, StartReportJson.text(report))) {
       return;
     }
     shown = report;
     shownMs = now;
-    for (ServiceId sid : new TreeSet<>(report.waiting())) {
-      if (before == null || !before.waiting().contains(sid)) {
-        String why =
-            "cannot start on " + node.self() + " and waits: " + report.obstacles().get(sid);
-        node.cluster()
-            .remember(
-                HaEvent.of(EventSentences.GUEST_FAILED, "service", sid, "why", why),
-                Instant.now().getEpochSecond());
-        node.cluster().log(sid + " " + why);
-      }
-    }
+    reasons.news(report).forEach(this::log);
+  }
+
+  private void log(ServiceId sid, String obstacle) {
+    String why = "cannot start on " + node.self() + " and waits: " + obstacle;
+    node.cluster()
+        .remember(
+            HaEvent.of(EventSentences.GUEST_FAILED, "service", sid, "why", why),
+            Instant.now().getEpochSecond());
+    node.cluster().log(sid + " " + why);
   }
 }
