@@ -82,7 +82,7 @@ public final class FailureText {
           without < 0
               ? " It loses quorum if the witness fails."
               : " Without the witness it would tolerate " + failures(without) + ".";
-    } else if (status.votes().has(VoteFlag.DEVICE_REGISTERED)) {
+    } else if (status.votes().has(VoteFlag.DEVICE_REGISTERED) && status.votes().deviceVotes() > 0) {
       bears += " The witness does not vote: see 'pvecm qdevice status'.";
     } else if (status.absent().isEmpty() && status.members().size() % 2 == 0) {
       bears += " With a witness it would tolerate one more: 'pvecm qdevice setup ADDRESS'.";

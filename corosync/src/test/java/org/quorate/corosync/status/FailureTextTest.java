@@ -41,7 +41,8 @@ class FailureTextTest {
         LocalDateTime.of(2026, 1, 1, 12, 0),
         "corosync_votequorum",
         1,
-        new QuorumState(here >= quorum && flags.isEmpty(), new RingId(1, 1), List.of()),
+        new QuorumState(
+            here >= quorum && !flags.contains(VoteFlag.WAIT_FOR_ALL), new RingId(1, 1), List.of()),
         new VoteInfo(
             1, VoteInfo.NodeState.MEMBER, 1, expected, expected, here, quorum, flags, witness, ""),
         members,
@@ -78,6 +79,14 @@ class FailureTextTest {
         .contains("1 more node failure. Without the witness it would tolerate no more node");
     assertThat(FailureText.of(status(2, 1, 1, Set.of())))
         .contains("It loses quorum if the witness fails.");
+  }
+
+  /** Corosync keeps a quorum device registered, without votes, after it was removed. */
+  @Test
+  void aRemovedWitnessIsNotMissed() {
+    assertThat(FailureText.of(status(1, 1, 0, Set.of(VoteFlag.DEVICE_REGISTERED))))
+        .contains("the cluster may act")
+        .doesNotContain("does not vote");
   }
 
   @Test
