@@ -517,7 +517,7 @@ public final class ApiDaemon implements AutoCloseable {
     watch =
         clusterFs.watch(
             event -> {
-              see(event, cluster);
+              see(event, cluster, settings.node());
               changes.see(event);
             });
     interrupted = forming.resume(text -> tasks.found(Set.of("clustercreate", "clusterjoin"), text));
@@ -563,7 +563,7 @@ public final class ApiDaemon implements AutoCloseable {
     return https.port();
   }
 
-  private void see(ClusterEvent event, ClusterFsView cluster) {
+  private void see(ClusterEvent event, ClusterFsView cluster, NodeName self) {
     cluster.see(event);
     users.see(event);
     switch (event) {
@@ -572,6 +572,9 @@ public final class ApiDaemon implements AutoCloseable {
         https.look();
       }
       case ClusterEvent.Changed(String path, long version) -> {
+        if (path.startsWith("nodes/" + self + "/qemu-server/")) {
+          publisher.wake(); // a guest that migrates here counts as stopped until it is published
+        }
         if (path.isEmpty() || path.endsWith(".pem") || path.endsWith(".key")) {
           https.look();
         }
