@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.overview.ClusterView;
@@ -27,7 +28,7 @@ final class HaAdmission {
   /** Lists ask every few seconds; what a cluster can bear changes slowly and costs to find out. */
   private static final Duration KEPT = Duration.ofSeconds(10);
 
-  /** How long a list waits for the first answer; thousands of guests take longer. */
+  /** How long a list waits for a new answer; thousands of guests take longer. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   /** More nodes are of no interest, unless they were promised. */
@@ -37,17 +38,29 @@ final class HaAdmission {
   private static final int SHARE = 20;
 
   private record Known(Capacity capacity, long atNs, long tookNs) {
-    boolean isOld() {
-      return System.nanoTime() - atNs > Math.max(KEPT.toNanos(), SHARE * tookNs);
+    boolean isOld(long nowNs) {
+      return nowNs - atNs > Math.max(KEPT.toNanos(), SHARE * tookNs);
     }
   }
 
   private final SituationFiles files;
   private final ClusterView cluster;
+  private final LongSupplier nanos;
+  private final Duration patience;
   private volatile @Nullable Known known;
   private boolean working;
 
   HaAdmission(HaFiles files, ClusterView cluster) {
+    this(files, cluster, System::nanoTime, PATIENCE);
+  }
+
+  /**
+   * @param nanos the monotonic clock by which answers age
+   * @param patience how long a list waits for a new answer
+   */
+  HaAdmission(HaFiles files, ClusterView cluster, LongSupplier nanos, Duration patience) {
+    this.nanos = nanos;
+    this.patience = patience;
     this.files = new SituationFiles(files);
     this.cluster = cluster;
   }
@@ -57,26 +70,32 @@ final class HaAdmission {
   }
 
   /**
-   * What the cluster can bear, as last found out; when that is old, it is found out anew meanwhile.
+   * The last answer. An old one is renewed, and waited for unless that took too long last time.
    *
-   * @param patience how long to wait while nothing is known
-   * @return empty when it is not known in time
+   * @return empty when there is none yet
    */
-  Optional<Capacity> capacity(Duration patience) throws InterruptedException {
+  private Optional<Known> capacity() throws InterruptedException {
     Known last = known;
-    if (last == null || last.isOld()) {
-      findOut();
+    if (last != null && !last.isOld(nanos.getAsLong())) {
+      return Optional.of(last);
     }
-    if (last == null) {
+    findOut();
+    if (last == null || last.tookNs() < patience.toNanos()) {
       long deadline = System.nanoTime() + patience.toNanos();
       synchronized (this) {
-        while (known == null && working && System.nanoTime() < deadline) {
+        while (working && System.nanoTime() < deadline) {
           wait(Math.max(1, (deadline - System.nanoTime()) / 1_000_000));
         }
       }
-      last = known;
     }
-    return Optional.ofNullable(last).map(Known::capacity);
+    return Optional.ofNullable(known);
+  }
+
+  private String age(Known answer) {
+    long nowNs = nanos.getAsLong();
+    return answer.isOld(nowNs)
+        ? " (as of " + Duration.ofNanos(nowNs - answer.atNs()).toSeconds() + " s ago)"
+        : "";
   }
 
   private synchronized void findOut() {
@@ -88,9 +107,9 @@ final class HaAdmission {
 
   private void work() {
     try {
-      long began = System.nanoTime();
+      long began = nanos.getAsLong();
       Capacity capacity = Capacity.of(situation(), interest(files.promise()));
-      long now = System.nanoTime();
+      long now = nanos.getAsLong();
       known = new Known(capacity, now, now - began);
     } catch (IOException | RuntimeException unknown) {
       LOG.info("what the cluster can bear is not known: {}", unknown.getMessage());
@@ -163,8 +182,8 @@ final class HaAdmission {
   String status() throws InterruptedException {
     try {
       Promise promise = files.promise();
-      return capacity(PATIENCE)
-          .map(capacity -> sentence(capacity, promise))
+      return capacity()
+          .map(answer -> sentence(answer.capacity(), promise) + age(answer))
           .orElse("is being found out");
     } catch (IOException | InvalidInput unknown) {
       return "not known: " + unknown.getMessage();

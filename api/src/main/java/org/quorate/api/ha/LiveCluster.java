@@ -26,8 +26,6 @@ final class LiveCluster implements SituationFiles.Live {
   private final ClusterView view;
   private final ClusterInfo cluster;
   private final Published published;
-  private final Map<NodeName, Map<String, Map<String, Object>>> guests = new HashMap<>();
-
   private final Map<NodeName, Optional<Function<VmId, GuestState>>> states = new HashMap<>();
 
   LiveCluster(ClusterView view) {
@@ -81,11 +79,8 @@ final class LiveCluster implements SituationFiles.Live {
   /** A node that is gone runs nothing that matters; one that told nothing is not known. */
   @Override
   public Optional<Boolean> running(ServiceId sid, NodeName home) {
-    if (!online(home).orElse(false) || !sid.type().equals("vm")) {
-      return Optional.empty();
-    }
-    Map<String, Map<String, Object>> there = guests.computeIfAbsent(home, published::guests);
-    Map<String, Object> guest = there.get(sid.name());
-    return guest == null ? Optional.empty() : Optional.of("running".equals(guest.get("status")));
+    return online(home).orElse(false)
+        ? state(sid, home).map(guest -> guest.status().equals("running"))
+        : Optional.empty();
   }
 }

@@ -3,10 +3,12 @@ package org.quorate.api.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
@@ -15,6 +17,7 @@ import org.quorate.ha.forecast.ForecastText;
 /** What the status, the explanation and the forecast say of an HA guest that does not run. */
 class GuestsThatAreDownTest extends HaStory {
   private static final String OWN = "/cluster/ha/quorate";
+  private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String GUEST = "nodes/node1/qemu-server/100.conf";
 
   @BeforeEach
@@ -79,6 +82,52 @@ class GuestsThatAreDownTest extends HaStory {
   }
 
   @Test
+  void theReasonOfAPauseIsNotPrefixedAgain() {
+    guestIs(
+        "{\"status\":\"running\",\"qmpstatus\":\"io-error\",\"status-reason\":\"paused by an I/O error\"}");
+    assertShown("paused", "(node1, is paused by an I/O error)");
+  }
+
+  /** A node publishes only its running guests. */
+  @Test
+  void theForecastDoesNotTakeStoppedGuestsForRunningOnes() throws IOException {
+    write("nodes/node1/qemu-server/101.conf", "onboot: 1\n");
+    published.put("node1 quorate-guests", "{}");
+    String waits = "{\"obstacles\":{\"no bridge\":[\"vm:100\"]},\"waiting\":[%s]}";
+    published.put("node1 quorate-ha-starts", waits.formatted("\"vm:100\""));
+    published.put("node2 quorate-ha-starts", waits.formatted(""));
+    assertThat(forecast()).isEqualTo("If node1 dies now: no HA guest has to be restarted.");
+  }
+
+  @Test
+  void aStoppedGuestIsNotLeftOnANodeInMaintenance() throws IOException {
+    write("nodes/node1/qemu-server/101.conf", "onboot: 1\n");
+    assertThat(commands.maintenance(NODE1, true))
+        .noneMatch(guest -> guest.sid().name().equals("101"));
+  }
+
+  @Test
+  void theCapacityIsNotThatOfAnEarlierStatus() throws Exception {
+    AtomicLong nowNs = new AtomicLong();
+    HaAdmission admission = new HaAdmission(resources.files(), cluster(), nowNs::get, MINUTE);
+    assertThat(admission.status()).startsWith("any 1 node may be lost");
+    write(GUEST, "virtio0: local:100/vm-100-disk-0.raw\n");
+    assertThat(admission.status()).as("kept for a while").startsWith("any 1 node may be lost");
+    nowNs.addAndGet(MINUTE.toNanos());
+    assertThat(admission.status()).startsWith("no node may be lost").doesNotContain(" ago");
+  }
+
+  @Test
+  void aCapacityThatCannotBeRenewedInTimeHasItsAge() throws Exception {
+    AtomicLong nowNs = new AtomicLong();
+    HaAdmission admission = new HaAdmission(resources.files(), cluster(), nowNs::get, MINUTE);
+    assertThat(admission.status()).startsWith("any 1 node may be lost");
+    write("ha/manager_status", "{");
+    nowNs.addAndGet(MINUTE.toNanos());
+    assertThat(admission.status()).startsWith("any 1 node").endsWith("(as of 60 s ago)");
+  }
+
+  @Test
   void oneThatWaitsSaysForWhat() {
     guestIs("{\"status\":\"stopped\"}");
     published.put(
@@ -86,6 +135,19 @@ class GuestsThatAreDownTest extends HaStory {
         "{\"obstacles\":{\"storage 'nas' is offline\":[\"vm:100\"]},\"waiting\":[\"vm:100\"]}");
     assertShown("waiting", "storage 'nas' is offline");
     assertThat(why().get("waits-for")).asString().contains("storage 'nas' is offline");
+  }
+
+  @Test
+  void oneWhoseLocalDiskIsMissingIsToldTheWayToIt() throws IOException {
+    guestIs("{\"status\":\"stopped\"}");
+    write(GUEST, "virtio0: local:100/vm-100-disk-0.raw\n");
+    String report = "{\"obstacles\":{\"%s\":[\"vm:100\"]},\"waiting\":[\"vm:100\"]}";
+    published.put(
+        "node1 quorate-ha-starts",
+        report.formatted("volume 'local:100/vm-100-disk-0.raw' does not exist on this node"));
+    assertThat(why().get("next")).asString().contains("--state ignored", "'qm migrate 100 NODE'");
+    published.put("node1 quorate-ha-starts", report.formatted("bridge 'vmbr9' does not exist"));
+    assertThat(why().get("next")).asString().doesNotContain("qm migrate");
   }
 
   @Test

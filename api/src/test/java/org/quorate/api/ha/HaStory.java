@@ -161,7 +161,7 @@ abstract class HaStory {
     Files.writeString(directory.resolve(path), text);
   }
 
-  private ClusterView cluster() {
+  ClusterView cluster() {
     return new ClusterView() {
       @Override
       public ClusterInfo info() {

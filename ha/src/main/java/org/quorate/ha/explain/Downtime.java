@@ -61,7 +61,11 @@ public record Downtime(String state, String why) {
       return Optional.of(new Downtime("unknown", "may be down: " + node + " is offline"));
     }
     if (observed.running().orElse(false)) {
-      return observed.paused().map(why -> new Downtime("paused", "is paused: " + why));
+      return observed
+          .paused()
+          .map(
+              why ->
+                  new Downtime("paused", (why.startsWith("paused") ? "is " : "is paused: ") + why));
     }
     return notRunning(sid, record, starts, observed);
   }

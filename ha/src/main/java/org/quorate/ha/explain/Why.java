@@ -310,7 +310,9 @@ public final class Why {
               + (config.maxRelocate() + 1)
               + " nodes it may be tried on)");
     }
-    because.add(placed(ranking, node));
+    if (pin().isEmpty()) {
+      because.add(placed(ranking, node));
+    }
     if (record.isMarked(ServiceRecord.RECOVERED)) {
       because.add(
           "its former node was proven off: locks that it left on images do not keep it from"
@@ -346,6 +348,12 @@ public final class Why {
           "it starts by itself when that is over"
               + (stays ? "" : ", or on another node that can start it")
               + "; no start is attempted or counted until then");
+      if (pin().isPresent() && namesVolume(starts.awaited(sid, node).get())) {
+        next.add(
+            ("if another node has the disk: 'ha-manager set %s --state ignored', 'qm migrate %s"
+                    + " NODE' on %s, then '--state started'")
+                .formatted(sid, sid.name(), node));
+      }
     } else if (downtime.state().equals("waiting")) {
       waitsFor.add("the HA manager of " + node + " to work again, or its lease to run out");
       next.add(
@@ -357,6 +365,13 @@ public final class Why {
     } else {
       impaired(node);
     }
+  }
+
+  /** Nodes report obstacles as text, in which a volume is {@code 'STORAGE:NAME'}. */
+  private boolean namesVolume(String obstacle) {
+    Situation.Guest guest = situation.guests().get(sid);
+    return guest != null
+        && guest.disks().stream().anyMatch(disk -> obstacle.contains("'" + disk.storage() + ":"));
   }
 
   private void impaired(NodeName node) {
@@ -392,7 +407,7 @@ public final class Why {
           "no node is eligible, so it stays on " + node + " as long as that lets it run";
       case NO_FAILBACK -> "it stays on " + node + ": its failback is off, and it may be there";
       case MAINTENANCE -> "it is back on " + node + " after that node's maintenance";
-      case RULES -> "it is on " + node + ": the rules leave no other node";
+      case RULES -> "it is on " + node + ": no other node is eligible";
       case STAYS, SCORE ->
           "it stays on "
               + node

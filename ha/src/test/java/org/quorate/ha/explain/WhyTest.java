@@ -66,7 +66,7 @@ class WhyTest {
                 .rules("resource-affinity: dbs\n\tresources vm:100,vm:101\n\taffinity negative\n"));
     assertThat(why.nodes().get(1).sentence())
         .isEqualTo("has vm:101, which rule 'dbs' keeps apart from it");
-    assertThat(why.because()).containsExactly("it is on node1: the rules leave no other node");
+    assertThat(why.because()).containsExactly("it is on node1: no other node is eligible");
   }
 
   @Test
@@ -112,6 +112,20 @@ class WhyTest {
         assertThat(why.next()).containsExactly("it is started again when node2 is back");
       }
     }
+  }
+
+  @Test
+  void aLocalDiskIsNotCalledARule() {
+    assertThat(why(Cluster.of(3, 16).guest(100, 2, 1, "local")).because())
+        .singleElement()
+        .asString()
+        .startsWith("it cannot fail over: its disk");
+  }
+
+  @Test
+  void offlineNodesAreNotCalledARule() {
+    assertThat(why(Cluster.of(2, 16).guest(100, 1, 1).state(2, NodeState.UNKNOWN)).because())
+        .containsExactly("it is on node1: no other node is eligible");
   }
 
   @Test
