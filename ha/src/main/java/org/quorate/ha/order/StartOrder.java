@@ -49,10 +49,11 @@ public final class StartOrder {
    * Another member.
    *
    * @param saidSeconds the time its word has, by its own clock
-   * @param sinceMs since when it has that time, on this node's clock
-   * @param heard it has said something since it was found
+   * @param sinceMs since when it has that time, on this node's clock * @param heard it has said
+   *     something since it was found
+   * @param readMs when its word was last read, on this node's clock
    */
-  public record Voice(long saidSeconds, long sinceMs, boolean heard) {
+  public record Voice(long saidSeconds, long sinceMs, boolean heard, long readMs) {
     boolean counts(long nowMs) {
       return heard && nowMs - sinceMs <= WORD_MAX_MS;
     }
@@ -139,9 +140,15 @@ public final class StartOrder {
         .forEach(
             (node, word) -> {
               Voice known = now.left().contains(node) ? null : before.get(node);
-              boolean same = known != null && known.saidSeconds() == word.saidSeconds();
-              voices.put(
-                  node, same ? known : new Voice(word.saidSeconds(), now.nowMs(), known != null));
+              long nowMs = now.nowMs();
+              if (known != null && known.saidSeconds() == word.saidSeconds()) {
+                voices.put(
+                    node, new Voice(word.saidSeconds(), known.sinceMs(), known.heard(), nowMs));
+              } else {
+                // After a long gap in reading, a changed word may be as old as the gap.
+                boolean heard = known != null && nowMs - known.readMs() <= WORD_MAX_MS;
+                voices.put(node, new Voice(word.saidSeconds(), nowMs, heard, nowMs));
+              }
             });
     return voices;
   }

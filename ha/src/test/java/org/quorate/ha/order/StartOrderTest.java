@@ -91,4 +91,12 @@ class StartOrderTest {
     assertThat(waiting(word(109), Set.of())).containsExactly(WEB);
     assertThat(waiting(word(118), Set.of())).isEmpty();
   }
+
+  @Test
+  void aReportThatChangedWhileThisNodeCouldNotReadHasAnUnknownAge() {
+    assertThat(waiting(word(100), Set.of())).containsExactly(WEB);
+    nowMs = StartOrder.WORD_MAX_MS + 1;
+    assertThat(waiting(word(109), Set.of())).containsExactly(WEB);
+    assertThat(waiting(word(118), Set.of())).isEmpty();
+  }
 }

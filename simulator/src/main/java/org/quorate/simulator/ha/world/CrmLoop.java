@@ -64,7 +64,14 @@ final class CrmLoop {
   boolean actsAsMaster() {
     return (memory.state() == CrmState.MASTER || acting)
         && !released
-        && process.leaseAge(LockName.MANAGER) <= World.LOCK_LIFETIME_MS;
+        && process.leaseAge(LockName.MANAGER) <= World.LOCK_LIFETIME_MS
+        && (hasYoungLease() || !hasOutlivedItsPromise());
+  }
+
+  /** Others may then break the lock; a round that was paused so long changes nothing any more. */
+  private boolean hasOutlivedItsPromise() {
+    long ageMs = process.leaseAge(LockName.MANAGER);
+    return process.terms().filter(terms -> ageMs > terms.lease().victimEndMs()).isPresent();
   }
 
   Optional<CrmMemory> memoryBetweenRounds() {

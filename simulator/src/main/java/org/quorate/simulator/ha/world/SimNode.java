@@ -343,6 +343,7 @@ public final class SimNode {
   /** Nothing starts here while the storage is full; what runs then fails. */
   public void fillStorage(boolean full) {
     storageFull = full;
+    storageBackMs = world.schedule.nowMs();
     if (full) {
       List.copyOf(running).forEach(this::killGuest);
     }
@@ -464,9 +465,12 @@ public final class SimNode {
     reportedAway = away;
   }
 
-  /** Whether others may think that the storage is away from here. */
+  /** Whether others may think that the storage is unreachable from here, or full. */
   public boolean mayLackStorage() {
-    return storageAway || reportedAway || world.schedule.nowMs() - storageBackMs < STORAGE_TOLD_MS;
+    return storageAway
+        || storageFull
+        || reportedAway
+        || world.schedule.nowMs() - storageBackMs < STORAGE_TOLD_MS;
   }
 
   boolean runs(HaProcess one) {
