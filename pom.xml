@@ -19,21 +19,21 @@
   <!-- A module is a capability. Arrows point one way: a module may use only those listed before it, and of
        those only what ARCHITECTURE.md allows; ArchitectureTest in dist holds it. -->
   <modules>
-    <module>testing</module> <!-- for the tests of all others -->
-    <module>model</module>
-    <module>corosync</module>
-    <module>clusterfs</module>
-    <module>fencing</module>
-    <module>ha</module>
-    <module>storage</module>
-    <module>ceph</module>
-    <module>guest</module>
-    <module>web</module>
-    <module>api</module>
-    <module>cli</module>
-    <module>simulator</module>
-    <module>laboratory</module> <!-- the file ./lab has its name -->
-    <module>benchmarks</module> <!-- the file ./bench has its name -->
+    <module>tools/testing</module> <!-- for the tests of all others -->
+    <module>modules/model</module>
+    <module>modules/corosync</module>
+    <module>modules/clusterfs</module>
+    <module>modules/fencing</module>
+    <module>modules/ha</module>
+    <module>modules/storage</module>
+    <module>modules/ceph</module>
+    <module>modules/guest</module>
+    <module>modules/web</module>
+    <module>modules/api</module>
+    <module>modules/cli</module>
+    <module>tools/simulator</module>
+    <module>tools/laboratory</module>
+    <module>tools/benchmarks</module>
     <module>dist</module>
   </modules>
 

@@ -33,7 +33,11 @@ class CheckScriptTest {
   void checkout() throws Exception {
     for (String part :
         List.of(
-            "check", "testing/check", "testing/src/main/java", "bin/count-tests", "bin/find-jdk")) {
+            "check",
+            "tools/testing/check",
+            "tools/testing/src/main/java",
+            "bin/count-tests",
+            "bin/find-jdk")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(part))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           Path copy = tree.resolve(ROOT.relativize(file));
@@ -47,7 +51,7 @@ class CheckScriptTest {
       program(name, "");
     }
     program("mvn", WRITES_REPORT);
-    write("model/src/test/java/a/OneTest.java", "class OneTest {}");
+    write("modules/model/src/test/java/a/OneTest.java", "class OneTest {}");
   }
 
   private Path write(String name, String text) throws Exception {
@@ -98,15 +102,15 @@ class CheckScriptTest {
 
   @Test
   void aClassThatDidNotRunFailsTheGate() throws Exception {
-    write("model/src/test/java/a/TwoTest.java", "class TwoTest {}");
+    write("modules/model/src/test/java/a/TwoTest.java", "class TwoTest {}");
     Ran ran = run("./check --fast");
-    assertThat(ran.output()).contains("did not run: model/src/test/java/a/TwoTest.java");
+    assertThat(ran.output()).contains("did not run: modules/model/src/test/java/a/TwoTest.java");
     assertThat(ran.code()).isOne();
   }
 
   @Test
   void changesSelectTheSuitesThatCoverThem() throws Exception {
-    write("ha/src/test/java/a/Moves.java", "@" + "Tag(Suite.DISK_MOVES)");
+    write("modules/ha/src/test/java/a/Moves.java", "@" + "Tag(Suite.DISK_MOVES)");
     for (String git :
         List.of(
             "init -b main", "add .", "-c user.name=a -c user.email=a@b.example commit -m first")) {
@@ -114,7 +118,7 @@ class CheckScriptTest {
     }
     write("README.md", "");
     assertThat(run("./check --changed").output()).startsWith("No suite covers the changes");
-    write("web/src/new.ts", "");
+    write("modules/web/src/new.ts", "");
     assertThat(selected()).containsExactly("console");
     for (String git :
         List.of(
@@ -124,7 +128,7 @@ class CheckScriptTest {
       assertThat(run("git " + git).code()).isZero();
     }
     assertThat(selected()).as("what the branch has committed").containsExactly("console");
-    write("ha/src/test/java/a/Fixture.java", "");
+    write("modules/ha/src/test/java/a/Fixture.java", "");
     assertThat(selected()).containsExactly("ha", "disk-moves", "console");
     write("pom.xml", "");
     assertThat(selected()).contains("clusterfs", "seeds");

@@ -13,10 +13,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.testing.Checkout;
 
 /** The repository's documents and sources, by their paths from its root. */
 final class Documents {
-  static final Path ROOT = root();
+  static final Path ROOT = Checkout.ROOT;
 
   private static final Pattern COMMENT = Pattern.compile("/\\*.*?\\*/|//[^\\n]*", Pattern.DOTALL);
   private static final Pattern DECLARED =
@@ -110,10 +111,5 @@ final class Documents {
   /** Neither built nor the lab's nor another tool's. */
   private static boolean isOurs(String directory) {
     return !directory.matches("\\..+|target|node_modules");
-  }
-
-  private static Path root() {
-    Path here = Path.of("").toAbsolutePath();
-    return Files.exists(here.resolve("ARCHITECTURE.md")) ? here : here.getParent();
   }
 }

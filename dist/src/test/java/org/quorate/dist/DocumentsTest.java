@@ -176,7 +176,7 @@ class DocumentsTest {
                     .filter(named -> !existsBeside(file, named))
                     .forEach(named -> missing.add(file + ": " + named)));
     assertThat(missing).isEmpty();
-    assertThat(found).contains("simulator/src/test/resources/scenarios");
+    assertThat(found).contains("tools/simulator/src/test/resources/scenarios");
   }
 
   @Test

@@ -36,7 +36,7 @@ class SuitesTest {
   }
 
   private static String script(String name) throws IOException {
-    return Files.readString(ROOT.resolve("testing/check").resolve(name));
+    return Files.readString(ROOT.resolve("tools/testing/check").resolve(name));
   }
 
   private static String stages() throws IOException {
@@ -114,7 +114,7 @@ class SuitesTest {
     for (String name : found(Pattern.compile(" (bin/[a-z-]+)"), stages())) {
       scripts.append(Files.readString(ROOT.resolve(name)));
     }
-    Path web = ROOT.resolve("web");
+    Path web = ROOT.resolve("modules/web");
     try (Stream<Path> files = Files.walk(web.resolve("test"))) {
       assertThat(found(Pattern.compile("run_tests (\\S+)"), scripts.toString()))
           .isNotEmpty()
@@ -141,13 +141,17 @@ class SuitesTest {
     List<Path> covered =
         rows().stream()
             .flatMap(row -> Stream.of(row[3].split(" ")))
-            .map(path -> path.replaceFirst("(\\w+):", "$1/src/main/java/org/quorate/$1/"))
-            .map(path -> Path.of(path.replace("quorate/laboratory", "quorate/lab")))
+            .map(path -> path.replaceFirst("(\\w+):", "modules/$1/src/main/java/org/quorate/$1/"))
+            .map(
+                path ->
+                    Path.of(
+                        path.replace("modules/laboratory", "tools/laboratory")
+                            .replace("quorate/laboratory", "quorate/lab")))
             .toList();
     assertThat(covered).allSatisfy(path -> assertThat(ROOT.resolve(path)).exists());
     assertThat(Documents.SOURCES.files().keySet())
         .filteredOn(file -> file.toString().contains("/src/main/"))
-        .filteredOn(file -> !file.startsWith("benchmarks")) // ./bench runs them
+        .filteredOn(file -> !file.startsWith("tools/benchmarks")) // ./bench runs them
         .filteredOn(file -> covered.stream().noneMatch(file::startsWith))
         .as("sources that no suite covers")
         .isEmpty();

@@ -1,0 +1,325 @@
+package org.quorate.api.storagemodel;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
+import org.quorate.api.FileLock;
+import org.quorate.api.Request;
+import org.quorate.api.Verb;
+
+/** Three nodes in one process: a plain directory as /etc/pve, real storages and real QEMUs. */
+final class TestCluster implements AutoCloseable {
+  static final List<String> NODES = List.of("node1", "node2", "node3");
+
+  private static final AtomicInteger CLUSTERS = new AtomicInteger();
+  private static final int REMOVAL_ATTEMPTS = 10;
+  private static final int FIRMWARE_BYTES = 64 << 10;
+
+  private final int number = CLUSTERS.incrementAndGet();
+  private final StorageKind kind;
+  private final Path root;
+  private final FaultInjector faults = new FaultInjector();
+  private final Map<String, Map<Storage, Pool>> pools = new TreeMap<>();
+  private final Map<String, Daemon> daemons = new ConcurrentHashMap<>();
+  private final Set<String> poweredOff = ConcurrentHashMap.newKeySet();
+  private final List<AutoCloseable> resources = new ArrayList<>();
+  private final List<String> log = new CopyOnWriteArrayList<>();
+  private final ReentrantLock edits = new ReentrantLock();
+
+  TestCluster(StorageKind kind) throws IOException {
+    this.kind = kind;
+    root = Files.createTempDirectory("model");
+  }
+
+  /**
+   * @param mounts whether directories get file systems that can be full or fail; needs root
+   */
+  void start(boolean mounts) throws IOException {
+    if (mounts) {
+      Host.run("mount", "-t", "tmpfs", "tmpfs", root);
+      resources.add(() -> Host.run("umount", "--lazy", root));
+    }
+    for (String node : NODES) {
+      Files.createDirectories(guestDirectory(node));
+      Files.createDirectories(runDirectory(node));
+    }
+    Files.createDirectories(etcPve().resolve("ha"));
+    Files.createFile(etcPve().resolve(".version"));
+    NodeCertificates.install(etcPve());
+    writeFirmware();
+    createStorages(mounts);
+    for (String node : NODES) {
+      startDaemon(node);
+    }
+  }
+
+  /** A firmware that halts at once: an emulated BIOS would use more CPU than all the rest. */
+  private void writeFirmware() throws IOException {
+    byte[] image = new byte[FIRMWARE_BYTES];
+    byte[] haltForever = {(byte) 0xf4, (byte) 0xeb, (byte) 0xfd};
+    System.arraycopy(haltForever, 0, image, FIRMWARE_BYTES - 16, haltForever.length);
+    Files.write(firmware(), image);
+  }
+
+  private void createStorages(boolean mounts) throws IOException {
+    Path shared = root.resolve("shared");
+    Optional<FaultyFileSystem> sharedFs = fileSystem(shared, mounts);
+    Pool nas = new DirectoryPool(shared.resolve("nas"), sharedFs);
+    Pool both = new DirectoryPool(shared.resolve("both"), sharedFs);
+    Pool tank = null;
+    for (String node : NODES) {
+      Path local = root.resolve(node).resolve("data");
+      Optional<FaultyFileSystem> localFs = fileSystem(local, mounts);
+      if (tank == null || !kind.isShared()) {
+        tank = kind.create("model" + number + node, local.resolve("tank"), localFs);
+        resources.add(tank);
+      }
+      Pool pond = new DirectoryPool(local.resolve("pond"), localFs);
+      Map<Storage, Pool> all = new EnumMap<>(Storage.class);
+      all.putAll(Map.of(Storage.TANK, tank, Storage.POND, pond, Storage.ALIAS, pond));
+      all.putAll(Map.of(Storage.NAS, nas, Storage.TWIN, nas, Storage.BOTH, both));
+      pools.put(node, all);
+      StringBuilder text = new StringBuilder("dir: local\n\tpath " + local + "\n\tdisable\n\n");
+      all.forEach((storage, pool) -> text.append(storage.section(pool)));
+      Files.writeString(storageCfg(node), text);
+    }
+    Files.copy(storageCfg(NODES.getFirst()), etcPve().resolve("storage.cfg"));
+    if (kind == StorageKind.RBD) {
+      Files.copy(RbdImages.configuration(), etcPve().resolve("ceph.conf"));
+    }
+  }
+
+  private Optional<FaultyFileSystem> fileSystem(Path at, boolean mounts) throws IOException {
+    if (!mounts) {
+      return Optional.empty();
+    }
+    FaultyFileSystem fileSystem = new FaultyFileSystem(at);
+    resources.add(fileSystem);
+    return Optional.of(fileSystem);
+  }
+
+  StorageKind kind() {
+    return kind;
+  }
+
+  Path etcPve() {
+    return root.resolve("pve");
+  }
+
+  Path firmware() {
+    return root.resolve("halt.bin");
+  }
+
+  /** The nodes share one host, so each needs other paths for its local storages. */
+  Path storageCfg(String node) {
+    return etcPve().resolve(node + "-storage.cfg");
+  }
+
+  Path guestDirectory(String node) {
+    return etcPve().resolve("nodes").resolve(node).resolve("qemu-server");
+  }
+
+  Path runDirectory(String node) {
+    return root.resolve(node).resolve("run");
+  }
+
+  Path backupDirectory() {
+    return ((DirectoryPool) pool(NODES.getFirst(), Storage.NAS)).directory().resolve("dump");
+  }
+
+  /** A loopback address of its own, so that clusters that run in parallel never meet. */
+  String address(String node) {
+    long process = ProcessHandle.current().pid() % 250 + 1;
+    return "127.%d.%d.%d".formatted(process, number % 256, NODES.indexOf(node) + 1);
+  }
+
+  Pool pool(String node, Storage storage) {
+    return pools.get(node).get(storage);
+  }
+
+  /** Whether each node has volumes of its own there. */
+  boolean isLocal(Storage storage) {
+    return !pool("node1", storage).equals(pool("node2", storage));
+  }
+
+  FaultInjector faults() {
+    return faults;
+  }
+
+  FileLock fileLock() {
+    return (file, edit) -> {
+      edits.lock();
+      try {
+        edit.call();
+      } finally {
+        edits.unlock();
+      }
+    };
+  }
+
+  Daemon daemon(String node) {
+    return daemons.get(node);
+  }
+
+  boolean isOn(String node) {
+    return !poweredOff.contains(node);
+  }
+
+  List<String> nodesOn() {
+    return NODES.stream().filter(this::isOn).toList();
+  }
+
+  void log(String node, String line) {
+    log.add(node + ": " + line);
+  }
+
+  /** What the tasks logged since the last call. */
+  List<String> takeLog() {
+    List<String> lines = List.copyOf(log);
+    log.clear();
+    return lines;
+  }
+
+  /**
+   * Calls a node's API as root.
+   *
+   * @throws ApiException if the call or its task fails
+   */
+  Object call(String node, Verb verb, String path, Map<String, String> parameters) {
+    return daemon(node).answer(new Request(verb, path, parameters, Caller.LOCAL_ROOT));
+  }
+
+  /** Runs the selected replication jobs of a node, if they are due. */
+  void runDueJobs(String node, Predicate<String> selected) {
+    Daemon daemon = daemon(node);
+    daemon.execute(
+        () -> {
+          daemon.scheduler().runDue(selected);
+          return null;
+        });
+  }
+
+  /** Lets every node do the periodic maintenance of replication. */
+  void maintain() {
+    for (String node : nodesOn()) {
+      Daemon daemon = daemon(node);
+      daemon.execute(
+          () -> {
+            daemon.scheduler().maintain();
+            return null;
+          });
+    }
+  }
+
+  private void startDaemon(String node) throws IOException {
+    Daemon daemon = new Daemon(node, this);
+    daemons.put(node, daemon);
+    daemon.adopt();
+  }
+
+  /** Does what systemd does for a daemon that was killed. */
+  synchronized void restartIfKilled(String node) throws IOException, InterruptedException {
+    if (isOn(node) && daemon(node).isDead()) {
+      daemon(node).drain(Daemon.DRAIN_LIMIT);
+      startDaemon(node);
+    }
+  }
+
+  void powerOff(String node) throws IOException, InterruptedException {
+    poweredOff.add(node);
+    daemon(node).kill();
+    daemon(node).drain(Daemon.DRAIN_LIMIT);
+    String run = runDirectory(node) + "/";
+    for (Path file : Host.list(runDirectory(node).resolve("qemu-server"))) {
+      Path pidFile = Files.isDirectory(file) ? file.resolve("pid") : file;
+      if (pidFile.toString().endsWith("pid")) {
+        Optional<ProcessHandle> process = process(pidFile, run);
+        process.ifPresent(ProcessHandle::destroyForcibly);
+        while (process.isPresent() && hasOpenFiles(process.get())) {
+          Thread.sleep(2);
+        }
+      }
+    }
+    Host.deleteTree(runDirectory(node));
+  }
+
+  void powerOn(String node) throws IOException {
+    Files.createDirectories(runDirectory(node));
+    poweredOff.remove(node);
+    startDaemon(node);
+  }
+
+  private static boolean hasOpenFiles(ProcessHandle process) {
+    try {
+      for (Path thread : Host.list(Path.of("/proc/" + process.pid() + "/task"))) {
+        if (!Host.list(thread.resolve("fd")).isEmpty()) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException | UncheckedIOException ended) {
+      return false;
+    }
+  }
+
+  /** The process of a pid file, if its command line proves that it belongs to this cluster. */
+  private static Optional<ProcessHandle> process(Path pidFile, String runDirectory) {
+    try {
+      long pid = Long.parseLong(Files.readString(pidFile).strip());
+      return Files.readString(Path.of("/proc/" + pid + "/cmdline")).contains(runDirectory)
+          ? ProcessHandle.of(pid)
+          : Optional.empty();
+    } catch (IOException | NumberFormatException ended) {
+      return Optional.empty();
+    }
+  }
+
+  /** The guest's QEMU on that node, if one runs. */
+  Optional<RunningGuest> qemu(String node, int vmid) {
+    Path directory = runDirectory(node).resolve("qemu-server");
+    return process(directory.resolve(vmid + ".pid"), directory.toString())
+        .map(process -> new RunningGuest(directory.resolve(vmid + ".qmp")));
+  }
+
+  @Override
+  public void close() throws Exception {
+    poweredOff.addAll(NODES);
+    daemons.values().forEach(Daemon::kill);
+    for (String node : daemons.keySet()) {
+      powerOff(node);
+    }
+    for (AutoCloseable resource : resources.reversed()) {
+      resource.close();
+    }
+    removeRoot();
+  }
+
+  /** Leaves a file in its place, or the dead daemons' background threads would make it again. */
+  private void removeRoot() throws IOException {
+    for (int attempt = 1; !Files.isRegularFile(root); attempt++) {
+      try {
+        Host.deleteTree(root);
+        Files.createFile(root).toFile().deleteOnExit();
+      } catch (IOException raced) {
+        if (attempt == REMOVAL_ATTEMPTS) {
+          throw raced;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,58 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>guest</artifactId>
+  <name>Quorate guest</name>
+  <description>Virtual machines: QEMU command line, QMP, lifecycle</description>
+  <properties>
+    <!-- Much of what comes after it waits for its tests. -->
+    <test.jvms>2</test.jvms>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>commons-codec</groupId>
+      <artifactId>commons-codec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
+  </dependencies>
+
+  <profiles>
+    <profile>
+      <id>suite</id>
+      <activation>
+        <property><name>suite</name></property>
+      </activation>
+      <properties>
+        <!-- Surefire's JVM, on a host of its own: bridges, ports and processes have fixed names. -->
+        <jvm>${project.basedir}/../../tools/laboratory/src/test/own-host/bin/java</jvm>
+      </properties>
+    </profile>
+  </profiles>
+</project>

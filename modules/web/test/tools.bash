@@ -1,0 +1,26 @@
+# For the scripts that check the console; source it in web/. Installs Node.js and the development packages if they are missing.
+# shellcheck shell=bash
+if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
+  ../../bin/install-packages console
+fi
+if ! cmp -s package-lock.json node_modules/.installed-all; then
+  npm ci --no-progress --loglevel=error
+  cp package-lock.json node_modules/.installed
+  cp package-lock.json node_modules/.installed-all
+fi
+
+install_browser() { command -v "${CHROMIUM:-chromium}" >/dev/null || ../../bin/install-packages browser; }
+
+run_tests() { # directory with *.test.ts
+  local built=target/tests${1#test} reports=${QUORATE_TEST_REPORTS:-target/reports}
+  mkdir -p "$reports"
+  rm -f "$built"/*.test.js
+  node_modules/.bin/esbuild "$1"/*.test.ts --bundle --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning &&
+    node --test --test-reporter=spec --test-reporter-destination=stdout \
+      --test-reporter=junit --test-reporter-destination="$reports/TEST-console.xml" "$built"/*.test.js || return
+  # Node.js reports a file without tests as one passed test that has the file's name.
+  if grep '<testcase name="[^"]*\.test\.js"' "$reports/TEST-console.xml"; then
+    echo "these files ran no test"
+    return 1
+  fi
+}

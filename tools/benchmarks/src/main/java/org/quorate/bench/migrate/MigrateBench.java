@@ -1,0 +1,145 @@
+package org.quorate.bench.migrate;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.quorate.bench.clusterfs.Machine;
+import org.quorate.lab.LabFailure;
+import org.quorate.lab.Progress;
+import org.quorate.lab.cluster.NodeShell;
+import org.quorate.lab.plan.LabNode;
+import org.quorate.lab.plan.LabPaths;
+import org.quorate.lab.process.Waiting;
+import org.quorate.lab.setup.BringUp;
+import org.quorate.lab.setup.Removal;
+
+/** Moves guests to and fro between the two nodes of a lab of its own. */
+public final class MigrateBench {
+  private static final Duration BOOT_LIMIT = Duration.ofMinutes(2);
+
+  /** A guest that was just moved speaks again before this has passed. */
+  private static final Duration AFTERWARDS = Duration.ofMillis(500);
+
+  /** Long enough for a guest to have written to all its memory that it writes to. */
+  private static final Duration WARM = Duration.ofSeconds(2);
+
+  private static final int LARGE = 1024;
+  private static final int SMALL = 128;
+  private static final int BUSY = 50;
+  private static final List<Guest> GUESTS =
+      List.of(
+          new Guest(SMALL, 0), new Guest(SMALL, BUSY), new Guest(LARGE, 0), new Guest(LARGE, BUSY));
+
+  private static final Pattern VOTES = Pattern.compile("Total votes: *2");
+  private static final Duration VOTES_LIMIT = Duration.ofSeconds(30);
+
+  private final LabPaths paths;
+  private final int rounds;
+  private final List<Guest> guests;
+  private final PrintStream out;
+
+  /**
+   * @param home the repository's root
+   * @param rounds how often each guest is moved
+   * @param guests how many of the four
+   */
+  public MigrateBench(Path home, int rounds, int guests, PrintStream out) {
+    paths = new LabPaths(home, home.resolve("tools/benchmarks/target/migrate"));
+    this.rounds = rounds;
+    this.guests = GUESTS.subList(0, Math.clamp(guests, 1, GUESTS.size()));
+    this.out = out;
+  }
+
+  private void say(String format, Object... values) {
+    out.printf(Locale.ROOT, format + "%n", values);
+  }
+
+  /** Measures and reports. */
+  public void run() throws IOException, InterruptedException {
+    say("%s", Machine.here().before(Machine.load()));
+    try {
+      List<LabNode> nodes = new BringUp(paths, new Progress(out)).up(Optional.of(2), true).nodes();
+      try (Silence silence = new Silence()) {
+        measure(nodes, silence);
+      }
+    } finally {
+      var unused = new Removal(paths).down();
+    }
+    say("");
+    say("%s", Machine.after(Machine.load()));
+  }
+
+  private void measure(List<LabNode> nodes, Silence silence)
+      throws IOException, InterruptedException {
+    NodeShell shell = new NodeShell(paths);
+    // When Corosync counts the second vote, it has no quorum for a moment.
+    new Waiting("both nodes' votes", "pvecm status", VOTES_LIMIT)
+        .until(
+            () ->
+                VOTES
+                    .matcher(shell.command(nodes.getFirst(), "pvecm", "status").run().out())
+                    .find());
+    say("");
+    say(
+        "qm list with %d VMs: %.0f ms",
+        GuestList.GUESTS, GuestList.measure(shell, nodes.getFirst()));
+    Quorate quorate = new Quorate(shell, true);
+    BareQemu bare = new BareQemu(paths, nodes, quorate, false);
+    BareQemu encrypted = new BareQemu(paths, nodes, quorate, true);
+    List<Mover> movers =
+        new ArrayList<>(List.of(quorate, new Quorate(shell, false), encrypted, bare));
+    if (Libvirt.isInstalled()) {
+      movers.add(Libvirt.on(paths, nodes, quorate));
+    } else {
+      say("libvirt is not measured: install libvirt-daemon and libvirt-clients");
+    }
+    say("");
+    say("medians of %d migrations; beside each figure what it is more than bare QMP's", rounds);
+    say("  %-16s %10s  %10s  %-6s %10s  %9s", "", "total", "more", "times", "silence", "more");
+    for (Guest guest : guests) {
+      say("%s", guest);
+      Map<Mover, Figures> figures = new LinkedHashMap<>();
+      for (Mover mover : movers) {
+        try {
+          figures.put(mover, moved(mover, guest, nodes, silence));
+        } catch (LabFailure | IOException failed) {
+          say("  %-16s failed: %s", mover.name(), String.valueOf(failed.getMessage()));
+          mover.giveUp(nodes);
+        }
+      }
+      Optional<Figures> limit = Optional.ofNullable(figures.get(bare));
+      figures.values().forEach(each -> say("%s", each.row(limit)));
+    }
+  }
+
+  private Figures moved(Mover mover, Guest guest, List<LabNode> nodes, Silence silence)
+      throws IOException, InterruptedException {
+    silence.forget();
+    mover.start(guest, nodes.getFirst());
+    new Waiting("the guest of " + mover.name(), paths.state().toString(), BOOT_LIMIT)
+        .until(silence::speaks);
+    Thread.sleep(WARM);
+    double[] totals = new double[rounds];
+    double[] silences = new double[rounds];
+    for (int round = 0; round < rounds; round++) {
+      LabNode from = nodes.get(round % 2);
+      LabNode to = nodes.get(1 - round % 2);
+      silence.begin();
+      long began = System.nanoTime();
+      mover.move(from, to);
+      totals[round] = (System.nanoTime() - began) / 1e6;
+      Thread.sleep(AFTERWARDS);
+      silences[round] = silence.longestMs(System.nanoTime());
+    }
+    mover.end(nodes.get(rounds % 2));
+    return Figures.of(mover.name(), totals, silences);
+  }
+}

@@ -1,0 +1,200 @@
+package org.quorate.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.quorate.lab.cluster.NodeShell;
+import org.quorate.lab.demo.HeartbeatGuest;
+import org.quorate.lab.heartbeat.DiskRecord;
+import org.quorate.lab.network.Cuts;
+import org.quorate.lab.plan.LabNode;
+import org.quorate.lab.plan.LabPaths;
+import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.process.ProcessId;
+import org.quorate.lab.process.Waiting;
+import org.quorate.lab.setup.BringUp;
+import org.quorate.lab.setup.Removal;
+import org.quorate.testing.Checkout;
+
+/** A real lab of a test class's own, up before its first test and gone after its last. */
+@SuppressWarnings("SystemOut") // the lab's progress belongs into the test's output
+public final class TestLab
+    implements BeforeAllCallback,
+        BeforeEachCallback,
+        AfterTestExecutionCallback,
+        AfterEachCallback,
+        AfterAllCallback {
+  /** With this, single tests of a long class go on with the disks that its last run left. */
+  private static final String AGAIN = "lab.again";
+
+  private static final Path HOME = Checkout.ROOT;
+
+  final Progress progress = new Progress(System.out);
+  final LabPlan plan;
+  public final LabPaths paths;
+  final NodeShell shell;
+  final Cuts cuts;
+
+  private final Duration limit;
+
+  /** Set by {@link #freshAfterFailure}, before the lab starts. */
+  private boolean freshAfterFailure;
+
+  /** Set by {@link #formedFromScratch}, before the lab starts. */
+  private boolean fromScratch;
+
+  /** Whether the next scenario gets a fresh cluster; reset when it got one. */
+  private boolean discarded;
+
+  /** Whether the current scenario's failure has been reported; reset before each scenario. */
+  private boolean reported;
+
+  /**
+   * @param name of the lab's directory under {@code target}
+   * @param limit of each command and of each wait
+   */
+  public TestLab(String name, int nodes, Duration limit) {
+    this.plan = new LabPlan(nodes);
+    this.paths = new LabPaths(HOME, Path.of("target", name).toAbsolutePath());
+    this.shell = new NodeShell(paths);
+    this.cuts = new Cuts(paths.cutsFile());
+    this.limit = limit;
+  }
+
+  /**
+   * Gives the scenario after a failed one a fresh cluster. For classes whose scenarios establish
+   * their own preconditions: what a {@code @BeforeAll} method made is gone then.
+   */
+  TestLab freshAfterFailure() {
+    freshAfterFailure = true;
+    return this;
+  }
+
+  /** Forms the cluster and uses it as it is: for a lab that runs alone, this saves one boot. */
+  TestLab formedFromScratch() {
+    fromScratch = true;
+    return this;
+  }
+
+  /** The current scenario changes the cluster for good, so the next one gets a fresh cluster. */
+  void discardAfterScenario() {
+    discarded = true;
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) throws IOException {
+    assertThat(paths.product().resolve("classpath"))
+        .as("the product, built by 'mvn package'")
+        .exists();
+    if (Boolean.getBoolean(AGAIN)) {
+      var unused = new BringUp(paths, progress).up(Optional.of(plan.size()), false, false);
+    } else if (fromScratch) {
+      var unused = new BringUp(paths, progress).up(Optional.of(plan.size()), true);
+    } else {
+      new FormedCluster(paths, plan, progress).up();
+    }
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) throws IOException {
+    reported = false;
+    progress.say("-- " + context.getDisplayName());
+    if (discarded) {
+      new FormedCluster(paths, plan, progress).up();
+      discarded = false;
+    }
+  }
+
+  @Override
+  public void afterTestExecution(ExtensionContext context) throws IOException {
+    reportFailure(context);
+  }
+
+  /** Also sees failures of {@code @BeforeEach} and {@code @AfterEach} methods. */
+  @Override
+  public void afterEach(ExtensionContext context) throws IOException {
+    discarded |= freshAfterFailure && context.getExecutionException().isPresent();
+    reportFailure(context);
+  }
+
+  private void reportFailure(ExtensionContext context) throws IOException {
+    Throwable failure = context.getExecutionException().orElse(null);
+    if (failure != null && !reported) {
+      reported = true;
+      String test =
+          context.getRequiredTestClass().getSimpleName()
+              + "."
+              + context.getRequiredTestMethod().getName();
+      new LastWords(paths, shell).write(test, failure, plan.nodes());
+    }
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) throws IOException {
+    var unused = new Removal(paths).down();
+  }
+
+  LabNode node(String name) {
+    return plan.node(name);
+  }
+
+  /** Runs a command on the node, which has to succeed, and gives what it printed. */
+  public String run(LabNode node, String... argv) {
+    return shell.command(node, argv).within(limit).check();
+  }
+
+  /** Waits until {@code seen}; where it fails, the node's logs are named. */
+  public void waitFor(String what, LabNode node, BooleanSupplier seen) {
+    progress.step(
+        "Waiting for " + what,
+        () -> new Waiting(what, paths.logs(node).toString(), limit).until(seen));
+  }
+
+  /** The first process of each node; another one after a reset. */
+  List<Optional<ProcessId>> hosts() {
+    return plan.nodes().stream().map(node -> ProcessId.read(paths.pid1(node))).toList();
+  }
+
+  /** The guest of this lab. */
+  HeartbeatGuest guest() {
+    return new HeartbeatGuest(plan, paths);
+  }
+
+  /** Makes the guest on that node, has the HA manager keep it running, and waits until it lives. */
+  void startHighlyAvailable(HeartbeatGuest guest, LabNode node) throws IOException {
+    guest.create(node);
+    guest.makeHighlyAvailable(node);
+    var unused = guest.firstBeat(node);
+  }
+
+  /** What the guest has recorded on its disk; while it writes there is nothing to read. */
+  DiskRecord record(HeartbeatGuest guest) {
+    return new Waiting("a record of the guest", "its disk", limit)
+        .forValue(
+            () -> {
+              try {
+                return DiskRecord.read(guest.disk());
+              } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
+              }
+            });
+  }
+
+  /** Waits until the guest writes: it is up, and hears its power button. */
+  void awaitBeats(HeartbeatGuest guest, LabNode node) {
+    DiskRecord before = record(guest);
+    waitFor("the guest's heartbeat", node, () -> !record(guest).equals(before));
+  }
+}

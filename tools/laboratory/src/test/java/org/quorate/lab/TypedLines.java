@@ -1,0 +1,54 @@
+package org.quorate.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.lab.plan.LabNode;
+import org.quorate.testing.Checkout;
+
+/** The lines of a page that say where they are typed: {@code node1# pvecm status}. */
+final class TypedLines {
+  private static final Pattern TYPED = Pattern.compile("(?m)^(?:## | {4}(node[1-9])# )(.+)$");
+
+  private static final double NS_PER_S = 1e9;
+
+  private TypedLines() {}
+
+  /**
+   * Types them in their order.
+   *
+   * @param page below docs
+   * @param atLeast fewer mean that the page is written in another way
+   * @param printed is told what each of them printed
+   */
+  static void type(TestLab lab, String page, int atLeast, Consumer<String> printed)
+      throws IOException {
+    String text = Files.readString(Checkout.ROOT.resolve("docs/" + page));
+    Map<String, Long> sections = new LinkedHashMap<>();
+    String section = "";
+    int typed = 0;
+    for (Matcher next = TYPED.matcher(text); next.find(); ) {
+      String line = next.group(2);
+      if (next.start(1) < 0) {
+        section = line;
+        continue;
+      }
+      LabNode node = lab.node(next.group(1));
+      long began = System.nanoTime();
+      lab.progress.step(
+          node.name() + "# " + line, () -> printed.accept(lab.run(node, "bash", "-c", line)));
+      sections.merge(section, System.nanoTime() - began, Long::sum);
+      typed++;
+    }
+    assertThat(typed).isGreaterThanOrEqualTo(atLeast);
+    sections.forEach(
+        (name, tookNs) ->
+            lab.progress.say("%s, %s: %.1f s".formatted(page, name, tookNs / NS_PER_S)));
+  }
+}

@@ -1,0 +1,61 @@
+# Which suites exist, and which of them a change calls for. Reads suites.tsv.
+# shellcheck shell=bash
+
+mapfile -t test_roots < <(compgen -G "*/src/test/java"; compgen -G "*/*/src/test/java")
+
+suite_rows() { grep -v '^#' tools/testing/check/suites.tsv; }
+suite_names() { suite_rows | cut -f 1 | grep -vxF '*'; }
+is_suite() { suite_names | grep -xF -- "$1" >/dev/null; }
+
+# The Java tests with a tag, one file a line.
+tagged_sources() { # tag
+  grep -rlE --include='*.java' "@Tag\(Suite\.$(tr a-z- A-Z_ <<<"$1")\)" -- "${test_roots[@]}" || true
+}
+
+list_suites() { # names; none for all
+  local name minutes subject paths
+  printf '%-15s %7s  %s\n' SUITE MINUTES 'SUBJECT, AND THE PATHS THAT IT COVERS'
+  while IFS=$'\t' read -r name minutes subject paths; do
+    if [ $# = 0 ] || [[ " $* " == *" $name "* ]]; then
+      printf '%-15s %7s  %s\n' "$name" "$minutes" "$subject"
+      fold -s -w 100 <<<"$paths" | sed 's/ $//; s/^/                           /'
+    fi
+  done < <(suite_rows)
+  echo "MODULE:PACKAGE is a Java package of that module. A suite also covers its own tests."
+}
+
+base_revision() { # [revision]
+  if [ $# = 1 ]; then
+    git rev-parse --quiet --verify "$1^{commit}" 2>/dev/null
+  else
+    local main
+    for main in origin/HEAD main HEAD; do
+      ! git merge-base HEAD $main 2>/dev/null || return 0
+    done
+    return 1
+  fi
+}
+
+covered_paths() { # suite
+  local path module
+  for path in $(suite_rows | awk -F '\t' -v suite="$1" '$1 == suite || $1 == "*" { print $4 }'); do
+    if [[ $path == *:* ]]; then
+      module=${path%:*}
+      path=$module/src/main/java/org/quorate/${module/laboratory/lab}/${path#*:}
+      if [ -d "tools/$module" ]; then path=tools/$path; else path=modules/$path; fi
+    fi
+    echo "$path"
+  done
+  # With the directories of its tests, where their fixtures are.
+  tagged_sources "$1" | sed 's#/[^/]*$##; s#.*#:(glob)&/*#' | sort -u
+}
+
+suites_changed_since() { # revision
+  local name paths
+  for name in $(suite_names); do
+    mapfile -t paths < <(covered_paths "$name")
+    if [ -n "$(git diff --name-only --no-renames "$1" -- "${paths[@]}"; git ls-files --others --exclude-standard -- "${paths[@]}")" ]; then
+      echo "$name"
+    fi
+  done
+}

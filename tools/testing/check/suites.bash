@@ -1,0 +1,187 @@
+# The stages of each suite in suites.tsv. Stages run one at a time: the product keeps real deadlines, and a node that
+# another test starves of processor time is rightly fenced.
+# shellcheck shell=bash
+: "${test_roots:?}"
+
+prepared() { # sets of packages
+  bin/install-packages build "$@"
+  bin/build-product
+  [[ " $* " != *" lab "* ]] || ./lab fetch # the tests' own hosts have no network to the outside
+}
+prepare() { stage "Debian packages and build" prepared "$@"; }
+prepare_package() {
+  prepare installation "$@"
+  stage "Debian package of Quorate" fresh_package
+}
+fresh_package() {
+  rm -f dist/target/*.deb # an older one must not be tested if this build fails
+  ./package
+}
+tagged() { stage "tests tagged $1" tagged_tests "$1"; }
+
+suite_clusterfs() {
+  prepare lab
+  tagged clusterfs
+}
+
+suite_cluster() {
+  prepare lab
+  tagged cluster
+}
+
+suite_ha() {
+  prepare lab
+  tagged ha
+}
+
+suite_fence_devices() {
+  prepare fence-devices
+  tagged fence-devices
+}
+
+suite_access() {
+  prepare lab
+  tagged access
+}
+
+# Guests migrate between Debian 12 and 13, so what depends on QEMU's version is tested with both.
+with_other_qemu() {
+  local qemu sources
+  qemu=$(bin/fetch-qemu)
+  "$qemu" --version | sed -n 1p
+  sources=$(tagged_sources other-qemu; ls modules/guest/src/test/java/org/quorate/guest/{RunningGuest,PublishedConfigs}Test.java)
+  test_classes "$sources" -Dsuite='guests | other-qemu' -Dqemu="$qemu"
+}
+suite_guests() {
+  prepare lab
+  stage "tests tagged guests" tagged_tests guests -DexcludedGroups=other-qemu
+  stage "with the QEMU of the other Debian release" with_other_qemu
+  stage "guests' network under ifupdown2" bin/test-guest-network "$(tagged_sources guest-network | class_names)"
+}
+
+suite_migration() {
+  prepare lab
+  tagged migration
+}
+
+suite_storage() {
+  prepare lab
+  tagged storage
+}
+
+suite_storage_model() {
+  prepare lab
+  stage "200 random sequences on directories" bin/test-storage-model dir 1001 200
+}
+
+suite_rbd_model() {
+  prepare lab ceph
+  stage "20 random sequences on RBD" bin/test-storage-model rbd 1 20
+}
+
+suite_kernel_model() {
+  local type
+  prepare lab
+  for type in lvm lvmthin zfs; do
+    stage "a random sequence on $type" bin/test-storage-model "$type" 1 1
+  done
+}
+
+class_names() {
+  sed 's#.*/src/test/java/##; s/\.java$//; s#/#.#g'
+}
+
+suite_kernel_storage() {
+  local classes
+  mapfile -t classes < <(tagged_sources kernel-storage | class_names)
+  prepare lab
+  stage "the storage contract on LVM, ZFS, NFS and CIFS; LVM's options; iSCSI" bin/test-storages \
+    org.quorate.storage.{StorageContractTest,block.LvmStorageTest} "${classes[@]}"
+  stage "shared LVM from two kernels" bin/test-storages --shared-lvm "$(tagged_sources shared-lvm | class_names)"
+  stage "SCSI reservations on an iSCSI server" bin/test-reservations
+}
+
+suite_kernel_guests() {
+  local classes
+  mapfile -t classes < <(tagged_sources kernel-guests | class_names)
+  prepare lab
+  stage "running guests and replicas on thin LVM, ZFS and NFS" bin/test-storages "${classes[@]}"
+}
+
+suite_disk_moves() {
+  prepare lab
+  tagged disk-moves
+}
+
+suite_rbd() {
+  prepare lab ceph
+  stage "the storage contract on a real RBD pool" test_classes \
+    modules/storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
+  stage "saved memory on, and destroying of, real Ceph pools" tagged_tests rbd -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
+}
+
+suite_ceph() {
+  prepare lab ceph
+  tagged ceph
+  stage "an OSD on a real disk" bin/test-osd
+}
+
+suite_sites() {
+  prepare lab ceph distance
+  tagged sites
+}
+
+suite_console() {
+  prepare lab
+  stage "the console on a mock server" bin/test-console-pages
+  stage "the console on real nodes" bin/test-console
+}
+
+suite_clients() {
+  prepare_package
+  stage "clients of the REST API" bin/test-clients
+}
+
+suite_package() {
+  prepare_package
+  stage "installation on three hosts" bin/test-installation
+}
+
+suite_hosts() {
+  prepare_package lab
+  stage "failover on three virtual servers" bin/test-servers
+}
+
+suite_watchdogs() {
+  prepare_package lab disks
+  tagged hosts
+  stage "real watchdogs" bin/test-watchdog
+}
+
+suite_beside() {
+  prepare_package
+  stage "quorate-ha on mock Proxmox VE hosts" bin/test-beside
+}
+
+seeded_tests() {
+  test_classes "$(grep -rlE --include='*Test.java' 'Seeds\.ofRun|@Property\b' -- "${test_roots[@]}" | xargs grep -L '^@Tag(')" -T 2
+}
+fresh_seed() { echo "${seed:-$((SRANDOM * 1000))}"; }
+simulate() { # simulator
+  stage "20,000 runs of the $1 simulator from seed $seed" ./quorate simulate "$1" --seeds 20000 --from "$seed"
+}
+
+suite_seeds() {
+  local -r seed=$(fresh_seed)
+  prepare unit
+  stage "properties and random tests with seed $seed" seeded_tests
+  simulate ha
+  echo "To replay: ./check --suite seeds --seed $seed"
+}
+
+suite_seeds_clusterfs() {
+  local -r seed=$(fresh_seed)
+  prepare
+  simulate clusterfs
+  echo "To replay: ./check --suite seeds-clusterfs --seed $seed"
+}
