@@ -21,6 +21,7 @@
   <modules>
     <module>tools/testing</module> <!-- for the tests of all others -->
     <module>modules/model</module>
+    <module>modules/operations</module>
     <module>modules/corosync</module>
     <module>modules/clusterfs</module>
     <module>modules/fencing</module>
@@ -28,6 +29,10 @@
     <module>modules/storage</module>
     <module>modules/ceph</module>
     <module>modules/guest</module>
+    <module>modules/access</module>
+    <module>modules/cluster</module>
+    <module>modules/host</module>
+    <module>modules/metrics</module>
     <module>modules/web</module>
     <module>modules/api</module>
     <module>modules/cli</module>
@@ -82,6 +87,11 @@
       <dependency><groupId>org.quorate</groupId><artifactId>storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>ceph</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>guest</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>operations</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>access</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>cluster</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>host</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>metrics</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>

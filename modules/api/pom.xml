@@ -50,6 +50,26 @@
       <artifactId>guest</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>operations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>access</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>cluster</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>host</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>metrics</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

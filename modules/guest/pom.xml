@@ -26,6 +26,10 @@
       <artifactId>storage</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>operations</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

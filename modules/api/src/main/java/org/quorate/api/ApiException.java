@@ -1,6 +1,7 @@
 package org.quorate.api;
 
 import java.util.Map;
+import org.quorate.model.Refused;
 
 /**
  * An error as the API shows it: HTTP status, one sentence, and for status 400 why each parameter
@@ -40,6 +41,20 @@ public final class ApiException extends RuntimeException {
   /** Status 500: the work failed; the message says why. */
   public static ApiException failed(String message) {
     return new ApiException(500, message);
+  }
+
+  /** The answer to a refusal of a domain module. */
+  public static ApiException of(Refused refused) {
+    int status =
+        switch (refused.reason()) {
+          case STATE -> 500;
+          case PARAMETER -> 400;
+          case UNAUTHENTICATED -> 401;
+          case FORBIDDEN -> 403;
+          case NOT_FOUND -> 404;
+          case LIMIT -> 429;
+        };
+    return new ApiException(status, String.valueOf(refused.getMessage()), refused.parameters());
   }
 
   /** An error that came back from another node. */

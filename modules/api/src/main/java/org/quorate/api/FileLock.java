@@ -3,6 +3,7 @@ package org.quorate.api;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 
 /** Lets one node at a time edit a file. */
 @FunctionalInterface
@@ -33,7 +34,7 @@ public interface FileLock {
             edit.run();
             return null;
           });
-    } catch (ApiException | InvalidInput refused) {
+    } catch (ApiException | InvalidInput | Refused refused) {
       throw refused;
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

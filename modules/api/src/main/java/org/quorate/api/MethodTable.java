@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.guest.Refused;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
 
 /** All methods of all areas: finds the one that is asked for, checks, and calls it. */
 public final class MethodTable {
@@ -150,7 +150,7 @@ public final class MethodTable {
     } catch (InvalidInput refused) {
       throw new ApiException(400, String.valueOf(refused.getMessage()));
     } catch (Refused refused) {
-      throw ApiException.failed(String.valueOf(refused.getMessage()));
+      throw ApiException.of(refused);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw ApiException.failed("interrupted");

@@ -2,6 +2,7 @@ package org.quorate.api;
 
 import java.util.List;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 
@@ -12,7 +13,7 @@ import org.quorate.model.UserId;
  */
 public record TasksAtOnce(NodeName node, List<String> log) implements Tasks {
   /** A task's log as a list. */
-  public record Lines(List<String> log) implements TaskLog {
+  public record Lines(List<String> log) implements Progress {
     @Override
     public void line(String text) {
       log.add(text);

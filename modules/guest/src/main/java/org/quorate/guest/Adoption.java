@@ -8,6 +8,7 @@ import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

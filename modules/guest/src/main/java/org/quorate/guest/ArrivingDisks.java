@@ -21,6 +21,7 @@ import org.quorate.guest.migration.files.MovedDisks.Side;
 import org.quorate.guest.migration.nodes.Room;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DirectoryLayout;

@@ -18,6 +18,7 @@ import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

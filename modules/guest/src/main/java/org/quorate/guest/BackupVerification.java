@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.QcowHeader;

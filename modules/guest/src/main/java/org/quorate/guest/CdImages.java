@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeProbe;

@@ -22,6 +22,7 @@ import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DirectoryLayout;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.model.Refused;
 
 /**
  * A change of a guest's configuration.

@@ -13,6 +13,8 @@ import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.InternalSnapshot;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;

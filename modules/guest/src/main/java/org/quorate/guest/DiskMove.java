@@ -15,6 +15,8 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.diskmove.Switchover;
 import org.quorate.guest.diskmove.Switchover.Outcome;
 import org.quorate.guest.qemu.BlockNode;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;

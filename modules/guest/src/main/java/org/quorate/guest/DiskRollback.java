@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.Whole;
 

@@ -14,6 +14,7 @@ import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;

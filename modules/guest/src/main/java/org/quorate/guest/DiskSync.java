@@ -22,6 +22,7 @@ import org.quorate.guest.replication.files.StillDisks;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.DiskFormat;

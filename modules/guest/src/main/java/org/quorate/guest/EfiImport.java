@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.qemu.EfiVariables;
 import org.quorate.guest.qemu.UefiFirmware;
+import org.quorate.model.Progress;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;

@@ -10,6 +10,7 @@ import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.replication.files.Holdings;
 import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;

@@ -7,6 +7,8 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.network.Topology;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**

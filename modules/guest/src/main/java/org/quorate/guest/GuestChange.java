@@ -17,6 +17,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.guest.hotplug.HotChange;
 import org.quorate.guest.hotplug.HotChanges;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.storage.VolumeId;

@@ -17,6 +17,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.guest.qemu.UefiFirmware;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;

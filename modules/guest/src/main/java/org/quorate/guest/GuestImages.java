@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;

@@ -9,6 +9,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 

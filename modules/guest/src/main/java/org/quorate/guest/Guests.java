@@ -23,6 +23,8 @@ import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.start.BootQueue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;

@@ -26,6 +26,8 @@ import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;

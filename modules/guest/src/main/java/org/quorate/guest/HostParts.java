@@ -19,6 +19,8 @@ import org.quorate.guest.qemu.Need;
 import org.quorate.guest.qemu.PciPart;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.SharedDirectory;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.process.Program;
 

@@ -20,6 +20,7 @@ import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;

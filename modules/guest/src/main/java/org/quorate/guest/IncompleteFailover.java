@@ -3,6 +3,8 @@ package org.quorate.guest;
 import java.io.IOException;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.model.replication.ReplicaState;

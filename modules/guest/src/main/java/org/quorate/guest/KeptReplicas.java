@@ -29,6 +29,7 @@ import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.VolumeId;

@@ -25,6 +25,7 @@ import org.quorate.guest.qemu.Need;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DiskFormat;

@@ -16,6 +16,7 @@ import org.quorate.guest.migration.nodes.Room;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /** Disks that are copied with a running guest that moves to another node. */

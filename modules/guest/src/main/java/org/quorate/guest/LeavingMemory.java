@@ -17,6 +17,8 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** The memory of a running guest that moves to another node: what its QEMU here is told. */

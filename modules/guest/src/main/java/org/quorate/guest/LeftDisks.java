@@ -11,6 +11,7 @@ import org.quorate.guest.migration.files.MovedDisks.Move;
 import org.quorate.guest.migration.files.MovedDisks.Side;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 

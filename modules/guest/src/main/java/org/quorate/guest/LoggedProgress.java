@@ -1,5 +1,6 @@
 package org.quorate.guest;
 
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -22,6 +22,8 @@ import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;

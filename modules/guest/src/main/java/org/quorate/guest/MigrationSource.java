@@ -21,6 +21,8 @@ import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**

@@ -16,6 +16,7 @@ import org.quorate.guest.migration.files.Marks.Phase;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

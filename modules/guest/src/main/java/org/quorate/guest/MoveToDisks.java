@@ -20,6 +20,8 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.storage.DiskSize;

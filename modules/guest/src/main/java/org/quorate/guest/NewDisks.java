@@ -12,6 +12,8 @@ import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.files.Makings.Making;
 import org.quorate.guest.files.NoQuorum;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.slf4j.Logger;

@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.ovf.OvfReader;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;

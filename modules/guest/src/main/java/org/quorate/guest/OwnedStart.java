@@ -3,6 +3,8 @@ package org.quorate.guest;
 import java.io.IOException;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /**

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.storage.VolumeId;

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.SortedMap;
 import org.quorate.guest.qemu.Unsupported;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 
 /**
  * What the next start will say of options, told when they are set: those without effect, and those

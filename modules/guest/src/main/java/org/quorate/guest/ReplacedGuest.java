@@ -12,6 +12,8 @@ import java.util.TreeSet;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;

@@ -10,6 +10,8 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.RecoveryPoint;
 import org.quorate.storage.VolumeId;

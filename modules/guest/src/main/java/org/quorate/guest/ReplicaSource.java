@@ -33,6 +33,8 @@ import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.ReplicaCatalog;

@@ -19,6 +19,7 @@ import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaCatalog;

@@ -9,6 +9,7 @@ import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /**

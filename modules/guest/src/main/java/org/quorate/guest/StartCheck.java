@@ -28,6 +28,7 @@ import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.start.HostMemory;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeProbe;

@@ -15,6 +15,8 @@ import org.quorate.guest.migration.nodes.Room;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;

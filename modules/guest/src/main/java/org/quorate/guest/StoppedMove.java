@@ -6,6 +6,8 @@ import org.quorate.guest.files.GuestLocks;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**

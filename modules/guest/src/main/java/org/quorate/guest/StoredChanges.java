@@ -8,11 +8,12 @@ import java.util.Set;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.RecalledBitmap;
-import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeChanges;
 

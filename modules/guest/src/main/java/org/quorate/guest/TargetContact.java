@@ -5,6 +5,7 @@ import java.time.Duration;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.Outgoing;
 import org.quorate.guest.migration.nodes.Target;
+import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

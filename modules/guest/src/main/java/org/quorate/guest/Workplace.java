@@ -25,6 +25,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.start.BootQueue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;

@@ -2,6 +2,7 @@ package org.quorate.guest;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.quorate.model.Progress;
 
 /** Records the task log of a backup or restore. */
 class BackupLog implements Progress {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /** What a guest reads on its cloud-init drive, told and written anew. */

@@ -30,6 +30,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.nodes.Room;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;

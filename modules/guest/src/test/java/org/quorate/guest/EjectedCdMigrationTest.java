@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.Terms;
+import org.quorate.model.Progress;
 
 /** A guest that runs without its CD image migrates; one that uses its image does not lose it. */
 class EjectedCdMigrationTest extends TwoNodes {

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.storage.node.Storages;
 
 /** An idle node does not read its interfaces at every poll. */

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.process.Whole;
 import org.quorate.testing.Suite;

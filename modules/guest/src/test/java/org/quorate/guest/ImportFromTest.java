@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.files.GuestLocks;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.Content;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.testing.Suite;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ReplicatedDisks.Disk;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.testing.Suite;

@@ -23,6 +23,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ConfigStore;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;

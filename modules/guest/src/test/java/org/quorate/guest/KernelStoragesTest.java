@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.replication.Basis;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;

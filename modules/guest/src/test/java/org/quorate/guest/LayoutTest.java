@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.config.Layout;
 import org.quorate.guest.process.HostProbe;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;
 

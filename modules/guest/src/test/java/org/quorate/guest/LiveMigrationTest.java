@@ -29,6 +29,8 @@ import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.testing.Suite;
 
 /** Real QEMUs that hand a guest to each other over TLS. */

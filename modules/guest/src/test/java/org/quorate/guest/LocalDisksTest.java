@@ -19,6 +19,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.Terms;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.process.Program;
 import org.quorate.testing.Suite;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.blocks.FailingTargets;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;
 

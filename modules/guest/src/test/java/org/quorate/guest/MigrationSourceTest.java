@@ -22,6 +22,7 @@ import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 

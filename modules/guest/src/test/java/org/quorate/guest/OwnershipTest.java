@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.Quorum.State;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 

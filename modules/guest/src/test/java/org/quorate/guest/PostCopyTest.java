@@ -17,6 +17,7 @@ import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Target.Resumption;
+import org.quorate.model.Progress;
 import org.quorate.storage.process.Whole;
 import org.quorate.testing.Suite;
 

@@ -35,6 +35,7 @@ import org.quorate.guest.qemu.SampleNode;
 import org.quorate.guest.qemu.UefiFirmware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;

@@ -23,6 +23,7 @@ import org.quorate.guest.replication.nodes.Arrival;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicaCatalog;

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;

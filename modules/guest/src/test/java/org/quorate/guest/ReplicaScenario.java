@@ -11,6 +11,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.quorate.guest.migration.Terms;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.storage.process.Program;
 
 /** A stopped guest with a replication job to node2, and what the cluster says of its replicas. */

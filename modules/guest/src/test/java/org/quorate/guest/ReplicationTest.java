@@ -15,6 +15,7 @@ import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.testing.Suite;
 
 /** Real disks that are copied to another node while their guest runs, and when it does not. */

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.guest.config.Layout;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /** A restored guest has the hardware of the guest that was backed up. */

@@ -25,6 +25,7 @@ import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.blocks.Moment;
 import org.quorate.guest.config.Drive;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.testing.Suite;

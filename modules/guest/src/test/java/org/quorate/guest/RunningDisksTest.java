@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;

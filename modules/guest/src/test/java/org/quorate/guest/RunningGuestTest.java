@@ -25,6 +25,8 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.files.LocalLocks;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;

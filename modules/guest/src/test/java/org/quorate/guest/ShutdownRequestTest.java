@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.process.Program;
 

@@ -23,6 +23,8 @@ import org.quorate.guest.qemu.HugePages;
 import org.quorate.guest.start.HostMemory;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** Every obstacle that is listed makes a real start fail, and a guest without any starts. */

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.quorate.guest.files.ConfigStore;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.quorate.model.Progress;
 import org.quorate.testing.Suite;
 
 /** What a running guest's TPM holds stays with the guest, wherever that goes on. */

@@ -31,6 +31,7 @@ import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;

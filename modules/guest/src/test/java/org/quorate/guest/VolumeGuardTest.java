@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.Makings.Making;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.Content;

@@ -8,7 +8,6 @@ import org.apache.commons.codec.digest.Crypt;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.access.files.SecretFile;
 import org.quorate.api.access.files.UserFiles;
-import org.quorate.guest.migration.Answer;
 
 /** Users whose password the cluster keeps itself, hashed as {@code crypt(3)} does with SHA-2. */
 public final class PveRealm implements PasswordCheck {

@@ -10,13 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.quorate.api.TaskLog;
 import org.quorate.guest.Backups;
 import org.quorate.guest.Guests;
-import org.quorate.guest.Progress;
-import org.quorate.guest.Refused;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
@@ -116,7 +115,7 @@ public final class BackupRun {
    *
    * @throws IOException when one failed
    */
-  void run(BackupWish wish, List<VmId> chosen, Prunable prunable, TaskLog log)
+  void run(BackupWish wish, List<VmId> chosen, Prunable prunable, Progress log)
       throws IOException, InterruptedException {
     wish.warnings().forEach(log::warn);
     wish.remarks().forEach(remark -> log.line("INFO: " + remark));
@@ -136,7 +135,7 @@ public final class BackupRun {
     }
   }
 
-  private void save(BackupWish wish, VmId vmid, Prunable prunable, TaskLog log)
+  private void save(BackupWish wish, VmId vmid, Prunable prunable, Progress log)
       throws IOException, InterruptedException {
     Progress progress = new VzdumpProgress(log);
     DirectoryFiles files = target(wish); // checked before a guest is shut down
@@ -200,7 +199,7 @@ public final class BackupRun {
   }
 
   private void prune(
-      BackupWish wish, List<StoredFile> own, DirectoryFiles files, LocalDateTime made, TaskLog log)
+      BackupWish wish, List<StoredFile> own, DirectoryFiles files, LocalDateTime made, Progress log)
       throws IOException {
     Retention retention =
         wish.retention()

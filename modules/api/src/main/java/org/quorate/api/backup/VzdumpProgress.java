@@ -1,10 +1,9 @@
 package org.quorate.api.backup;
 
-import org.quorate.api.TaskLog;
-import org.quorate.guest.Progress;
+import org.quorate.model.Progress;
 
 /** Writes progress to a task's log with the prefixes that vzdump's logs have. */
-record VzdumpProgress(TaskLog log) implements Progress {
+record VzdumpProgress(Progress log) implements Progress {
   @Override
   public void line(String text) {
     log.line("INFO: " + text);

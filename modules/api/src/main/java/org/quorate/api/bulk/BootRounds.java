@@ -10,15 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.quorate.api.ApiException;
-import org.quorate.api.TaskLog;
 import org.quorate.guest.Guests;
-import org.quorate.guest.Refused;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.config.Startup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.start.BootQueue;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**
@@ -40,7 +40,7 @@ final class BootRounds {
   private final NodeGuests node;
   private final Guests guests;
   private final BootQueue queue;
-  private final TaskLog log;
+  private final Progress log;
   private final Consumer<String> clusterLog;
   private final long holdEndNanos;
 
@@ -53,7 +53,7 @@ final class BootRounds {
   /** When the start of each guest was last attempted. */
   private final Map<VmId, Long> triedNanos = new ConcurrentHashMap<>();
 
-  BootRounds(NodeGuests node, Duration hold, TaskLog log, Consumer<String> clusterLog) {
+  BootRounds(NodeGuests node, Duration hold, Progress log, Consumer<String> clusterLog) {
     this.node = node;
     this.guests = node.guests();
     this.queue = guests.bootQueue();

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.quorate.api.ApiException;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Tasks;
-import org.quorate.guest.Refused;
 import org.quorate.guest.start.BootQueue;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -131,7 +131,7 @@ public final class BootStart {
     }
   }
 
-  private void startAll(TaskLog log) throws IOException, InterruptedException {
+  private void startAll(Progress log) throws IOException, InterruptedException {
     guests.starting().add(Thread.currentThread());
     try {
       if (!ReadLimit.DEFAULT.readString(mark).equals(QUEUED)) {

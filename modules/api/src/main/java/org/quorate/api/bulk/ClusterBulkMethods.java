@@ -24,10 +24,10 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Request;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /**
@@ -167,7 +167,7 @@ public final class ClusterBulkMethods implements MethodSet {
 
   /** All nodes at once; an interrupt ends the work on each. */
   private void run(
-      Caller caller, SortedMap<NodeName, Map<String, String>> wishes, String action, TaskLog log)
+      Caller caller, SortedMap<NodeName, Map<String, String>> wishes, String action, Progress log)
       throws InterruptedException, ExecutionException {
     List<Callable<Boolean>> works = new ArrayList<>();
     wishes.forEach(

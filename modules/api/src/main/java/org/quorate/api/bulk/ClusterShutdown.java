@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Verb;
 import org.quorate.guest.config.Startup;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.order.OrderRule;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /**
@@ -54,13 +54,13 @@ final class ClusterShutdown {
   private final Inventory cluster;
   private final Function<Request, @Nullable Object> nodes;
   private final Caller caller;
-  private final TaskLog log;
+  private final Progress log;
 
   /** The nodes on which HA is paused; filled before the first guest shuts down. */
   private final SortedSet<NodeName> paused = new ConcurrentSkipListSet<>();
 
   ClusterShutdown(
-      Inventory cluster, Function<Request, @Nullable Object> nodes, Caller caller, TaskLog log) {
+      Inventory cluster, Function<Request, @Nullable Object> nodes, Caller caller, Progress log) {
     this.cluster = cluster;
     this.nodes = nodes;
     this.caller = caller;

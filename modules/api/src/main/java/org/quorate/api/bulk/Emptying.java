@@ -10,17 +10,17 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.quorate.api.TaskLog;
 import org.quorate.api.ha.HaRequests;
 import org.quorate.guest.Guests;
 import org.quorate.guest.MigrationConditions;
-import org.quorate.guest.Refused;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.config.Startup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.Terms;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
@@ -50,7 +50,7 @@ final class Emptying {
    * @param target for all of them; empty for whichever node can take each
    * @param workers guests at a time
    */
-  void run(Selection selection, Optional<NodeName> target, int workers, TaskLog log)
+  void run(Selection selection, Optional<NodeName> target, int workers, Progress log)
       throws IOException, InterruptedException {
     SortedMap<VmId, Startup> leaving = new TreeMap<>();
     for (VmId vmid : guests.local()) {
@@ -66,7 +66,7 @@ final class Emptying {
     log.line(left == 0 ? "no VM is left here" : left + " VMs are still here");
   }
 
-  private boolean move(VmId vmid, Optional<NodeName> target, TaskLog log)
+  private boolean move(VmId vmid, Optional<NodeName> target, Progress log)
       throws InterruptedException {
     try {
       VmConfig config = guests.config(vmid);

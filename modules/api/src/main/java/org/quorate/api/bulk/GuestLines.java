@@ -1,11 +1,10 @@
 package org.quorate.api.bulk;
 
-import org.quorate.api.TaskLog;
-import org.quorate.guest.Progress;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /** One guest's part of a log that many share. */
-record GuestLines(TaskLog log, VmId vmid) implements Progress {
+record GuestLines(Progress log, VmId vmid) implements Progress {
   @Override
   public void line(String text) {
     log.line("VM " + vmid + ": " + text);

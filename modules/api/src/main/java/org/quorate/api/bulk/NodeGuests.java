@@ -9,16 +9,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.quorate.api.ApiException;
-import org.quorate.api.TaskLog;
 import org.quorate.api.ha.HaRequests;
 import org.quorate.guest.Guests;
-import org.quorate.guest.Refused;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.config.Startup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -107,7 +107,7 @@ public final class NodeGuests {
   }
 
   /** Starts guests by their order; waits for quorum as long as it takes. */
-  void startAll(Selection selection, TaskLog log) throws IOException, InterruptedException {
+  void startAll(Selection selection, Progress log) throws IOException, InterruptedException {
     starting.add(Thread.currentThread());
     try {
       guests.awaitQuorum(log::line);
@@ -140,7 +140,7 @@ public final class NodeGuests {
     }
   }
 
-  private boolean isRunning(VmId vmid, Selection selection, TaskLog log) throws IOException {
+  private boolean isRunning(VmId vmid, Selection selection, Progress log) throws IOException {
     boolean running = guests.running(vmid);
     if (running && !selection.everything()) {
       log.line("VM " + vmid + " already running");
@@ -149,7 +149,7 @@ public final class NodeGuests {
   }
 
   /** What is wrong in one guest's option is told, and it goes as if nothing was said. */
-  private static Startup startup(VmId vmid, VmConfig config, TaskLog log) {
+  private static Startup startup(VmId vmid, VmConfig config, Progress log) {
     try {
       return config.get("startup").map(Startup::parse).orElse(Startup.UNSAID);
     } catch (InvalidInput wrong) {
@@ -163,7 +163,7 @@ public final class NodeGuests {
    *
    * @param copies whether running ones take disks along that only this node has
    */
-  void moveAll(Selection selection, Optional<NodeName> target, boolean copies, TaskLog log)
+  void moveAll(Selection selection, Optional<NodeName> target, boolean copies, Progress log)
       throws IOException, InterruptedException {
     new Emptying(guests, ha, datacenter, copies).run(selection, target, workers(selection), log);
   }
@@ -180,7 +180,7 @@ public final class NodeGuests {
     }
   }
 
-  private boolean start(VmId vmid, TaskLog log) throws InterruptedException {
+  private boolean start(VmId vmid, Progress log) throws InterruptedException {
     return attempt(
         vmid,
         log,
@@ -210,7 +210,7 @@ public final class NodeGuests {
   }
 
   /** After a power loss nodes come and go: what was refused for that is tried again. */
-  private void startWithQuorum(VmId vmid, TaskLog log) throws IOException, InterruptedException {
+  private void startWithQuorum(VmId vmid, Progress log) throws IOException, InterruptedException {
     while (true) {
       guests.awaitQuorum(log::line);
       try {
@@ -225,7 +225,7 @@ public final class NodeGuests {
   }
 
   /** The chosen guests that run here; of all, without those that HA ends itself. */
-  private SortedMap<VmId, Startup> running(Selection selection, TaskLog log) throws IOException {
+  private SortedMap<VmId, Startup> running(Selection selection, Progress log) throws IOException {
     SortedMap<VmId, Startup> running = new TreeMap<>();
     for (VmId vmid : guests.runningHere()) {
       if (selection.has(vmid) && !(selection.everything() && isLeftToHa(vmid, log))) {
@@ -237,7 +237,7 @@ public final class NodeGuests {
   }
 
   /** Shuts guests down in the reverse of their order. */
-  void shutDownAll(Selection selection, int seconds, boolean force, TaskLog log)
+  void shutDownAll(Selection selection, int seconds, boolean force, Progress log)
       throws IOException, InterruptedException {
     if (selection.everything()) {
       shutDown = true;
@@ -253,7 +253,7 @@ public final class NodeGuests {
   }
 
   /** Shuts the named guests down, those under HA too, while HA is paused on this node. */
-  void shutDownDirectly(Selection selection, int seconds, TaskLog log)
+  void shutDownDirectly(Selection selection, int seconds, Progress log)
       throws IOException, InterruptedException {
     endStarts();
     SortedMap<VmId, Startup> running = new TreeMap<>();
@@ -276,7 +276,7 @@ public final class NodeGuests {
    *
    * @param storage for the memory; empty for each guest's own
    */
-  void suspendAll(Selection selection, boolean toDisk, Optional<StorageId> storage, TaskLog log)
+  void suspendAll(Selection selection, boolean toDisk, Optional<StorageId> storage, Progress log)
       throws IOException, InterruptedException {
     SortedMap<VmId, Startup> running = running(selection, log);
     Rounds.run(
@@ -300,7 +300,7 @@ public final class NodeGuests {
         log);
   }
 
-  private static void sayWhichDoNotRun(Selection selection, Set<VmId> running, TaskLog log) {
+  private static void sayWhichDoNotRun(Selection selection, Set<VmId> running, Progress log) {
     selection.named().stream()
         .filter(vmid -> !running.contains(vmid))
         .forEach(vmid -> log.line("VM " + vmid + " does not run on this node"));
@@ -314,7 +314,7 @@ public final class NodeGuests {
   }
 
   /** Without /etc/pve nobody knows; the host ends, and a power button is better than none. */
-  private boolean isLeftToHa(VmId vmid, TaskLog log) {
+  private boolean isLeftToHa(VmId vmid, Progress log) {
     try {
       boolean steered = ha.steered(service(vmid)) && !haIsAbsent.getAsBoolean();
       if (steered) {
@@ -327,7 +327,7 @@ public final class NodeGuests {
     }
   }
 
-  private Startup startupOf(VmId vmid, TaskLog log) {
+  private Startup startupOf(VmId vmid, Progress log) {
     try {
       return startup(vmid, guests.config(vmid), log);
     } catch (IOException | Refused | InvalidInput unreadable) {
@@ -337,7 +337,7 @@ public final class NodeGuests {
   }
 
   private boolean shutDown(
-      VmId vmid, Startup startup, Selection selection, int seconds, boolean force, TaskLog log)
+      VmId vmid, Startup startup, Selection selection, int seconds, boolean force, Progress log)
       throws InterruptedException {
     int limit = startup.downSeconds().orElse(seconds);
     return attempt(
@@ -357,7 +357,7 @@ public final class NodeGuests {
     void make() throws IOException, InterruptedException;
   }
 
-  private static boolean attempt(VmId vmid, TaskLog log, Attempt attempt)
+  private static boolean attempt(VmId vmid, Progress log, Attempt attempt)
       throws InterruptedException {
     try {
       attempt.make();

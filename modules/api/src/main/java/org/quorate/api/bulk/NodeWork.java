@@ -9,9 +9,9 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Page;
 import org.quorate.api.Request;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 
 /**
@@ -22,7 +22,7 @@ import org.quorate.model.Upid;
  * @param caller who asked, so that the node applies its own rules to that user
  */
 record NodeWork(
-    Function<Request, @Nullable Object> nodes, Caller caller, NodeName node, TaskLog log) {
+    Function<Request, @Nullable Object> nodes, Caller caller, NodeName node, Progress log) {
   private static final Duration EVERY = Duration.ofMillis(500);
 
   /** A node that is silent for a minute may be gone; its task is not watched any longer. */

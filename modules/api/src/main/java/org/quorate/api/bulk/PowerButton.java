@@ -2,13 +2,13 @@ package org.quorate.api.bulk;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.quorate.api.TaskLog;
 import org.quorate.guest.Guests;
-import org.quorate.guest.Refused;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** One guest is shut down because its host ends: what else is done with it has to give way. */
-record PowerButton(Guests guests, VmId vmid, int seconds, boolean force, TaskLog log) {
+record PowerButton(Guests guests, VmId vmid, int seconds, boolean force, Progress log) {
   private static final Duration RETRY = Duration.ofMillis(200);
 
   void press() throws IOException, InterruptedException {

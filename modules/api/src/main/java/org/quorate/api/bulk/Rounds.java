@@ -7,10 +7,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.TaskLog;
 import org.quorate.clusterfs.client.OnBehalf;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.bulk.Turns.Input;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /** Carries out what {@link Turns} decides: a thread for each guest that is under way. */
@@ -32,7 +32,7 @@ final class Rounds {
   }
 
   /** Returns when every guest had its turn; an interrupt ends those that are under way too. */
-  static void run(Turns turns, Work work, TaskLog log) throws InterruptedException {
+  static void run(Turns turns, Work work, Progress log) throws InterruptedException {
     Rounds rounds = new Rounds(work);
     try {
       rounds.run(turns, log);
@@ -45,7 +45,7 @@ final class Rounds {
     }
   }
 
-  private void run(Turns begun, TaskLog log) throws InterruptedException {
+  private void run(Turns begun, Progress log) throws InterruptedException {
     Turns turns = begun;
     Input input = new Input.Look();
     while (true) {

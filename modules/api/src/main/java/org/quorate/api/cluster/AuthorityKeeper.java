@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.quorate.api.ApiException;
-import org.quorate.api.TaskLog;
 import org.quorate.api.pki.AuthorityRenewal;
 import org.quorate.api.pki.AuthorityRenewal.Decision;
 import org.quorate.api.pki.AuthorityRenewal.Step;
@@ -21,6 +20,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,7 +103,7 @@ final class AuthorityKeeper implements Closeable {
    *
    * @throws IOException when a node does not take part
    */
-  void renew(TaskLog log) throws IOException, InterruptedException {
+  void renew(Progress log) throws IOException, InterruptedException {
     drive(true, log);
     for (ClusterNode node : state.now().nodes()) {
       if (keys.hasCustomKey(node.name())) {
@@ -114,7 +114,7 @@ final class AuthorityKeeper implements Closeable {
     }
   }
 
-  private void drive(boolean wanted, TaskLog log) throws IOException, InterruptedException {
+  private void drive(boolean wanted, Progress log) throws IOException, InterruptedException {
     boolean asked = wanted;
     long end = System.nanoTime() + limit.toNanos();
     while (true) {

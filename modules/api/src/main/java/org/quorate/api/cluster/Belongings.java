@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.quorate.api.TaskLog;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
@@ -65,7 +65,7 @@ final class Belongings {
   }
 
   /** Puts them where the cluster has them. What is there already stays; may be called again. */
-  void unpack(Path backup, TaskLog log) throws IOException, InterruptedException {
+  void unpack(Path backup, Progress log) throws IOException, InterruptedException {
     for (String kind : GUESTS) {
       for (Path file : configurations(backup.resolve(kind))) {
         Path place = Files.createDirectories(node().resolve(kind)).resolve(file.getFileName());
@@ -90,13 +90,13 @@ final class Belongings {
     }
   }
 
-  private void storages(Path own, TaskLog log) throws IOException, InterruptedException {
+  private void storages(Path own, Progress log) throws IOException, InterruptedException {
     try (ClusterLock lock = ClusterLock.take(etcPve, "file-storage_cfg")) {
       merge(own, log);
     }
   }
 
-  private void merge(Path own, TaskLog log) throws IOException {
+  private void merge(Path own, Progress log) throws IOException {
     Path shared = etcPve.resolve(STORAGES);
     FileText before =
         FileText.of(Files.exists(shared) ? ReadLimit.DEFAULT.readBytes(shared) : new byte[0]);

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
-import org.quorate.api.TaskLog;
 import org.quorate.api.services.Services;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.Progress;
 import org.quorate.model.Secret;
 
 /**
@@ -36,7 +36,7 @@ final class ClusterCreation {
     this.unfinished = unfinished;
   }
 
-  void run(CorosyncConf conf, TaskLog log) throws IOException, InterruptedException {
+  void run(CorosyncConf conf, Progress log) throws IOException, InterruptedException {
     unfinished.turn.lockInterruptibly();
     try {
       Optional<Unfinished.Work> before = unfinished.work(Unfinished.Kind.CREATE);
@@ -54,7 +54,7 @@ final class ClusterCreation {
     }
   }
 
-  private void create(CorosyncConf conf, TaskLog log) throws IOException, InterruptedException {
+  private void create(CorosyncConf conf, Progress log) throws IOException, InterruptedException {
     unfinished.begin(
         new Unfinished.Work(Unfinished.Kind.CREATE, conf.clusterName(), Secret.of(""), 1, ""));
     try {
@@ -78,7 +78,7 @@ final class ClusterCreation {
   }
 
   /** What is left to do once the cluster is quorate. */
-  void complete(TaskLog log) throws IOException {
+  void complete(Progress log) throws IOException {
     CorosyncConf conf = CorosyncConf.parse(files.local().orElse(new byte[0]));
     if (!Files.exists(files.sharedConf())) {
       files.writeShared(conf);
@@ -88,7 +88,7 @@ final class ClusterCreation {
     log.line("Cluster " + conf.clusterName() + " is quorate");
   }
 
-  private void undo(TaskLog log) throws InterruptedException {
+  private void undo(Progress log) throws InterruptedException {
     try {
       services.stop(Services.COROSYNC);
       files.removeLocal();

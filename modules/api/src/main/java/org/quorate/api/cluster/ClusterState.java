@@ -2,9 +2,9 @@ package org.quorate.api.cluster;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.quorate.api.TaskLog;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.model.Progress;
 
 /** What the cluster file system says of the cluster, and waiting for it to change. */
 final class ClusterState {
@@ -26,8 +26,8 @@ final class ClusterState {
     boolean holds(ClusterInfo info) throws IOException;
   }
 
-  private static final TaskLog SILENT =
-      new TaskLog() {
+  private static final Progress SILENT =
+      new Progress() {
         @Override
         public void line(String text) {}
 
@@ -58,7 +58,7 @@ final class ClusterState {
    * @param what completes "waiting until …" and the error
    * @throws IOException after the limit, naming what was missing and where to look
    */
-  void awaitMember(String what, Duration limit, TaskLog log)
+  void awaitMember(String what, Duration limit, Progress log)
       throws IOException, InterruptedException {
     await(what, limit, log, this::isMember);
   }
@@ -88,7 +88,7 @@ final class ClusterState {
    * @param what completes "waiting until …" and the error
    * @throws IOException after the limit, naming what was missing and where to look
    */
-  void await(String what, Duration limit, TaskLog log, Condition condition)
+  void await(String what, Duration limit, Progress log, Condition condition)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     long nextWord = System.nanoTime() + SAY_EVERY.toNanos();

@@ -12,7 +12,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.quorate.api.ApiException;
-import org.quorate.api.TaskLog;
 import org.quorate.api.cluster.join.JoinCheck;
 import org.quorate.api.cluster.join.OneTimeSecret;
 import org.quorate.api.cluster.join.OwnAddress;
@@ -21,6 +20,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.status.Outside;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Secret;
 import tools.jackson.databind.JsonNode;
 
@@ -85,7 +85,7 @@ final class Joining {
     }
   }
 
-  void run(Wish wish, TaskLog log) throws IOException, InterruptedException {
+  void run(Wish wish, Progress log) throws IOException, InterruptedException {
     unfinished.turn.lockInterruptibly();
     try {
       Optional<Unfinished.Work> before = unfinished.work(Unfinished.Kind.JOIN);
@@ -102,7 +102,7 @@ final class Joining {
   }
 
   /** Whether an earlier attempt got so far that it could be ended; else it is undone. */
-  private boolean resume(Unfinished.Work before, TaskLog log)
+  private boolean resume(Unfinished.Work before, Progress log)
       throws IOException, InterruptedException {
     log.line("an earlier '" + before + "' did not end");
     if (!before.backup().isEmpty() && membership.isThere()) {
@@ -115,7 +115,7 @@ final class Joining {
     return false;
   }
 
-  private void join(Wish wish, Secret secret, TaskLog log)
+  private void join(Wish wish, Secret secret, Progress log)
       throws IOException, InterruptedException {
     log.line("Establishing API connection with host '" + wish.host() + "'");
     Peer peer = new Peer(wish.host(), peerPort, wish.fingerprint());
@@ -149,7 +149,7 @@ final class Joining {
     }
   }
 
-  private String undone(Wish wish, Entrance entrance, TaskLog log)
+  private String undone(Wish wish, Entrance entrance, Progress log)
       throws IOException, InterruptedException {
     Optional<Unfinished.Work> begun = unfinished.work(Unfinished.Kind.JOIN);
     if (begun.isPresent() && !membership.undo(begun.get(), log)) {
@@ -176,7 +176,7 @@ final class Joining {
       JoinCheck.Cluster cluster,
       Peer peer,
       boolean known,
-      TaskLog log)
+      Progress log)
       throws IOException, InterruptedException {
     JoinCheck.Newcomer newcomer =
         new JoinCheck.Newcomer(

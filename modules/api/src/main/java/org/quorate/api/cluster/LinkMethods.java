@@ -17,7 +17,6 @@ import org.quorate.api.OtherNodes;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Request;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.cluster.join.OwnAddress;
@@ -30,6 +29,7 @@ import org.quorate.corosync.cmap.Cmap;
 import org.quorate.corosync.cmap.CmapNode;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,7 +108,7 @@ public final class LinkMethods implements MethodSet {
   }
 
   private interface Work {
-    void run(Call call, TaskLog log) throws IOException, InterruptedException;
+    void run(Call call, Progress log) throws IOException, InterruptedException;
   }
 
   private static Method root(

@@ -1,7 +1,7 @@
 package org.quorate.api.cluster;
 
 import java.util.function.Consumer;
-import org.quorate.api.TaskLog;
+import org.quorate.model.Progress;
 import org.slf4j.Logger;
 
 /**
@@ -9,7 +9,7 @@ import org.slf4j.Logger;
  *
  * @param told hears it, too
  */
-record LoggedWork(Logger log, Consumer<String> told) implements TaskLog {
+record LoggedWork(Logger log, Consumer<String> told) implements Progress {
   @Override
   public void line(String text) {
     log.info("{}", text);

@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.api.TaskLog;
 import org.quorate.api.cluster.witness.RestingWitness;
 import org.quorate.api.services.Services;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -50,7 +50,7 @@ final class Membership {
   }
 
   /** Goes in with what the cluster gave. Returns the work as it stands for {@link #undo}. */
-  void enter(Unfinished.Work begun, byte[] conf, byte[] authKey, TaskLog log)
+  void enter(Unfinished.Work begun, byte[] conf, byte[] authKey, Progress log)
       throws IOException, InterruptedException {
     Path backup = files.backupFor(Instant.now());
     boolean removed = files.localCluster().isPresent();
@@ -80,7 +80,7 @@ final class Membership {
   }
 
   /** What is left to do once the node is there. */
-  void complete(Unfinished.Work work, TaskLog log) throws IOException, InterruptedException {
+  void complete(Unfinished.Work work, Progress log) throws IOException, InterruptedException {
     certificate.make();
     log.line("generated new node certificate");
     try (ClusterLock lock = ClusterLock.take(files.etcPve(), Admission.LOCK)) {
@@ -108,7 +108,7 @@ final class Membership {
    *
    * @return whether it does; if not, the log says what to do
    */
-  boolean undo(Unfinished.Work work, TaskLog log) throws InterruptedException {
+  boolean undo(Unfinished.Work work, Progress log) throws InterruptedException {
     if (work.backup().isEmpty()) {
       return true;
     }

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.quorate.api.TaskLog;
 import org.quorate.api.services.Services;
+import org.quorate.model.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +23,7 @@ final class Resumption implements Closeable {
   private final Unfinished unfinished;
   private final ClusterCreation creation;
   private final Membership membership;
-  private final TaskLog log;
+  private final Progress log;
   private final Thread thread =
       Thread.ofPlatform().daemon().name("unfinished").unstarted(this::run);
 

@@ -20,9 +20,9 @@ import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.Progress;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
@@ -116,7 +116,7 @@ public final class Consoles {
   }
 
   /** Stopping the task closes the console. */
-  private static void accompany(Console console, TaskLog log) throws Exception {
+  private static void accompany(Console console, Progress log) throws Exception {
     try {
       var unused = console.opened().get(LIFE.toSeconds(), TimeUnit.SECONDS);
       log.line("console opened");

@@ -135,7 +135,6 @@ import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.MigrationObstacles;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.qemu.QuorumNow;
-import org.quorate.api.qemu.TaskProgress;
 import org.quorate.api.replication.GuestReplicator;
 import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
@@ -275,7 +274,7 @@ public final class ApiDaemon implements AutoCloseable {
             programs,
             () -> members(cluster),
             REJOIN_LIMIT,
-            log -> guests.cables().repair(new TaskProgress(log)));
+            log -> guests.cables().repair(log));
     methods.add(new NetworkMethods(Path.of("/"), network));
     methods.add(new NetworkChanges(network, reload));
     methods.add(new SystemMethods(Path.of("/"), programs));

@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.quorate.guest.GuestCables;
-import org.quorate.guest.Progress;
+import org.quorate.model.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

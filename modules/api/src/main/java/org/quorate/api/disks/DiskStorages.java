@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
-import org.quorate.api.TaskLog;
 import org.quorate.api.storage.StorageFile;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.config.Section;
 
 /** The storages in storage.cfg that are made of one node's disks. */
@@ -86,7 +86,7 @@ final class DiskStorages {
    * Takes this node out of the storages that lie there, and forgets those of no other node. One
    * that says nothing of nodes stays, with a warning: others may have disks of the same name.
    */
-  void remove(String type, Map<String, String> where, TaskLog log) {
+  void remove(String type, Map<String, String> where, Progress log) {
     file.edit(
         Optional.empty(),
         config -> {

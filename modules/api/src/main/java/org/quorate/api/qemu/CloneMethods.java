@@ -101,7 +101,7 @@ final class CloneMethods implements MethodSet {
             vmid.toString(),
             call.user(),
             log -> {
-              guests.clones().limited(bytesPerSecond).clone(vmid, wish, new TaskProgress(log));
+              guests.clones().limited(bytesPerSecond).clone(vmid, wish, log);
               pools.put(pool, log);
             })
         .toString();
@@ -131,10 +131,7 @@ final class CloneMethods implements MethodSet {
     guests.config(vmid);
     return call.tasks()
         .start(
-            "qmtemplate",
-            vmid.toString(),
-            call.user(),
-            log -> guests.clones().template(vmid, new TaskProgress(log)))
+            "qmtemplate", vmid.toString(), call.user(), log -> guests.clones().template(vmid, log))
         .toString();
   }
 }

@@ -19,12 +19,12 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.Guests;
-import org.quorate.guest.Progress;
 import org.quorate.guest.Reassignment;
-import org.quorate.guest.Refused;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
@@ -162,7 +162,7 @@ final class DiskMethods implements MethodSet {
                 guests
                     .disks()
                     .limited(bytesPerSecond)
-                    .move(vmid, disk, storage, format, delete, digest, new TaskProgress(log)))
+                    .move(vmid, disk, storage, format, delete, digest, log))
         .toString();
   }
 
@@ -186,7 +186,7 @@ final class DiskMethods implements MethodSet {
             "qmmove",
             call.vmid().toString(),
             call.user(),
-            log -> guests.disks().give(from, to, new TaskProgress(log)))
+            log -> guests.disks().give(from, to, log))
         .toString();
   }
 
@@ -224,7 +224,7 @@ final class DiskMethods implements MethodSet {
             vmid.toString(),
             call.user(),
             log -> {
-              var key = guests.imports().take(vmid, file, storage, format, new TaskProgress(log));
+              var key = guests.imports().take(vmid, file, storage, format, log);
             })
         .toString();
   }
@@ -246,7 +246,7 @@ final class DiskMethods implements MethodSet {
             "qmcreate",
             vmid.toString(),
             call.user(),
-            log -> guests.descriptors().take(vmid, file, storage, format, new TaskProgress(log)))
+            log -> guests.descriptors().take(vmid, file, storage, format, log))
         .toString();
   }
 
@@ -271,7 +271,7 @@ final class DiskMethods implements MethodSet {
             "qmrescan",
             vmid.toString(),
             call.user(),
-            log -> guests.imports().rescan(vmid, false, new TaskProgress(log)))
+            log -> guests.imports().rescan(vmid, false, log))
         .toString();
   }
 
@@ -287,7 +287,7 @@ final class DiskMethods implements MethodSet {
             one.map(VmId::toString).orElse(""),
             call.user(),
             log -> {
-              TaskProgress progress = new TaskProgress(log);
+              Progress progress = log;
               Set<VmId> all = one.isPresent() ? Set.of(one.get()) : guests.local();
               for (VmId vmid : all) {
                 try {
@@ -315,8 +315,7 @@ final class DiskMethods implements MethodSet {
             "resize",
             vmid.toString(),
             call.user(),
-            log ->
-                guests.disks().resize(vmid, disk, size, digest, ignoreLock, new TaskProgress(log)))
+            log -> guests.disks().resize(vmid, disk, size, digest, ignoreLock, log))
         .toString();
   }
 }

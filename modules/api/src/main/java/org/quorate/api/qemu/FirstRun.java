@@ -3,10 +3,10 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.ha.HaRequests;
 import org.quorate.guest.Guests;
+import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
@@ -28,14 +28,14 @@ record FirstRun(boolean start, boolean managed) {
     return new FirstRun(call.flag("start", false), call.flag(MANAGED, false));
   }
 
-  void begin(Guests guests, HaRequests ha, VmId vmid, TaskLog log)
+  void begin(Guests guests, HaRequests ha, VmId vmid, Progress log)
       throws IOException, InterruptedException {
     if (managed) {
       ServiceId sid = QemuMethods.service(vmid);
       ha.manage(sid, start);
       log.line(sid + " is under HA management, to be " + (start ? "started" : "stopped"));
     } else if (start) {
-      guests.start(vmid, false, new TaskProgress(log));
+      guests.start(vmid, false, log);
     }
   }
 }

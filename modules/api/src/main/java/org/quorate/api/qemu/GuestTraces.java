@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.api.ApiException;
 import org.quorate.api.FileLock;
-import org.quorate.api.TaskLog;
 import org.quorate.api.rights.VmidClaims;
 import org.quorate.ha.files.Tree;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /** What is left of a destroyed guest in the cluster's files, HA's aside. */
@@ -39,7 +39,7 @@ public final class GuestTraces {
    *
    * @param purge also from jobs of backup and replication
    */
-  void remove(VmId vmid, boolean purge, TaskLog log) throws InterruptedException {
+  void remove(VmId vmid, boolean purge, Progress log) throws InterruptedException {
     remove(vmid, PERMISSIONS, log);
     if (purge) {
       remove(vmid, JOBS, log);
@@ -61,7 +61,8 @@ public final class GuestTraces {
     }
   }
 
-  private void remove(VmId vmid, Map<String, Edit> edits, TaskLog log) throws InterruptedException {
+  private void remove(VmId vmid, Map<String, Edit> edits, Progress log)
+      throws InterruptedException {
     for (Map.Entry<String, Edit> entry : edits.entrySet()) {
       String file = entry.getKey();
       try {

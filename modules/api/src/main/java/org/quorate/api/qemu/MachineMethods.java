@@ -149,7 +149,7 @@ final class MachineMethods {
             "qmsuspend",
             call.vmid().toString(),
             call.user(),
-            log -> guests.hibernate(call.vmid(), storage, new TaskProgress(log)))
+            log -> guests.hibernate(call.vmid(), storage, log))
         .toString();
   }
 
@@ -163,7 +163,7 @@ final class MachineMethods {
             "qmresume",
             call.vmid().toString(),
             call.user(),
-            log -> guests.start(call.vmid(), false, new TaskProgress(log)))
+            log -> guests.start(call.vmid(), false, log))
         .toString();
   }
 

@@ -15,7 +15,6 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.TaskBody;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
@@ -29,6 +28,7 @@ import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Network;
 import org.quorate.guest.qemu.CpuBaseline;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -241,7 +241,7 @@ final class MigrateMethods {
     }
   }
 
-  private void request(VmId vmid, NodeName target, TaskLog log) throws IOException {
+  private void request(VmId vmid, NodeName target, Progress log) throws IOException {
     ServiceId sid = QemuMethods.service(vmid);
     log.line("requesting HA to move " + sid + " to node '" + target + "'");
     for (ServiceId other : ha.move(sid, target)) {
@@ -258,18 +258,18 @@ final class MigrateMethods {
       boolean ignoreLock,
       boolean fromHa,
       boolean localDisks,
-      TaskLog log)
+      Progress log)
       throws IOException, InterruptedException {
     Optional<String> warning = fromHa ? Optional.empty() : ha.warning(target);
     warning.ifPresent(log::warn);
     if (guests.running(vmid)) {
-      guests.migrations().migrate(vmid, target, terms, ignoreLock, new TaskProgress(log));
+      guests.migrations().migrate(vmid, target, terms, ignoreLock, log);
     } else if (localDisks) {
-      guests.move(vmid, target, terms, ignoreLock, new TaskProgress(log));
+      guests.move(vmid, target, terms, ignoreLock, log);
     } else if (fromHa) {
-      guests.handOverForHa(vmid, target, ignoreLock, new TaskProgress(log));
+      guests.handOverForHa(vmid, target, ignoreLock, log);
     } else {
-      guests.handOver(vmid, target, ignoreLock, new TaskProgress(log));
+      guests.handOver(vmid, target, ignoreLock, log);
     }
   }
 

@@ -9,13 +9,13 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.FileLock;
 import org.quorate.api.Parameters;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.api.rights.EarlyDisks;
 import org.quorate.api.rights.VmidClaims;
 import org.quorate.ha.files.Tree;
+import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
@@ -89,7 +89,7 @@ final class NewInPool {
   }
 
   /** Puts the guest there. It is made, so a pool that is gone meanwhile is only named. */
-  void put(Placement placement, TaskLog log) throws IOException {
+  void put(Placement placement, Progress log) throws IOException {
     VmId vmid = placement.vmid();
     Optional<String> wanted = placement.pool();
     if (placement.isNew()) {

@@ -192,9 +192,9 @@ final class PowerMethods {
           if (fromHa && guests.running(vmid)) {
             log.line("VM " + vmid + " already running");
           } else if (fromHa) {
-            guests.start(vmid, ignoreLock, recovered, true, new TaskProgress(log));
+            guests.start(vmid, ignoreLock, recovered, true, log);
           } else {
-            guests.start(vmid, ignoreLock, once, new TaskProgress(log));
+            guests.start(vmid, ignoreLock, once, log);
           }
         });
   }
@@ -208,10 +208,7 @@ final class PowerMethods {
     }
     return forHa(vmid, fromHa)
         ? requestStop(call, 0)
-        : task(
-            call,
-            "qmstop",
-            log -> guests.stop(vmid, ignoreLock, patience(call), new TaskProgress(log)));
+        : task(call, "qmstop", log -> guests.stop(vmid, ignoreLock, patience(call), log));
   }
 
   private Object shutdown(Call call) throws IOException {
@@ -227,14 +224,14 @@ final class PowerMethods {
         : task(
             call,
             "qmshutdown",
-            log -> guests.shutdown(vmid, timeout(call), force, ignoreLock, new TaskProgress(log)));
+            log -> guests.shutdown(vmid, timeout(call), force, ignoreLock, log));
   }
 
   private Object reboot(Call call) throws IOException {
     VmId vmid = call.vmid();
     requireRunning(vmid);
     guests.requireQuorum(vmid);
-    return task(call, "qmreboot", log -> guests.reboot(vmid, timeout(call), new TaskProgress(log)));
+    return task(call, "qmreboot", log -> guests.reboot(vmid, timeout(call), log));
   }
 
   private Object reset(Call call) throws IOException {

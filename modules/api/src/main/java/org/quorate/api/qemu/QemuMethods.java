@@ -20,18 +20,17 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.Guests;
-import org.quorate.guest.Progress;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Pending;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
@@ -346,7 +345,7 @@ public final class QemuMethods implements MethodSet {
             vmid.toString(),
             call.user(),
             log -> {
-              guests.create(vmid, options, new TaskProgress(log));
+              guests.create(vmid, options, log);
               traces.pools().put(pool, log);
               first.begin(guests, ha, vmid, log);
             })
@@ -376,7 +375,7 @@ public final class QemuMethods implements MethodSet {
                 call.user(),
                 log -> {
                   try {
-                    guests.set(vmid, wanted, new TaskProgress(log));
+                    guests.set(vmid, wanted, log);
                     done.complete(null);
                   } catch (Throwable failure) {
                     done.completeExceptionally(failure);
@@ -410,7 +409,7 @@ public final class QemuMethods implements MethodSet {
                 call.user(),
                 log -> {
                   try {
-                    guests.set(vmid, wanted, new TaskProgress(log));
+                    guests.set(vmid, wanted, log);
                     done.complete(true);
                   } finally {
                     done.complete(false);
@@ -437,7 +436,7 @@ public final class QemuMethods implements MethodSet {
     return wanted;
   }
 
-  private void leaveHa(VmId vmid, boolean purge, TaskLog log) throws IOException {
+  private void leaveHa(VmId vmid, boolean purge, Progress log) throws IOException {
     if (purge) {
       ha.forget(service(vmid)).forEach(left -> log.line("removed VM " + vmid + " from " + left));
     } else if (ha.managed(service(vmid))) {
@@ -468,12 +467,7 @@ public final class QemuMethods implements MethodSet {
             vmid.toString(),
             call.user(),
             log -> {
-              guests.destroy(
-                  vmid,
-                  unreferenced,
-                  ignoreLock,
-                  () -> leaveHa(vmid, purge, log),
-                  new TaskProgress(log));
+              guests.destroy(vmid, unreferenced, ignoreLock, () -> leaveHa(vmid, purge, log), log);
               traces.remove(vmid, purge, log);
             })
         .toString();

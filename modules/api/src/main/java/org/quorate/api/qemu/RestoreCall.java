@@ -45,10 +45,7 @@ record RestoreCall(Guests guests, HaRequests ha, NewInPool pools, CopySpeed spee
             vmid.toString(),
             call.user(),
             log -> {
-              guests
-                  .restores()
-                  .limited(bytesPerSecond)
-                  .restore(archive, vmid, wish, new TaskProgress(log));
+              guests.restores().limited(bytesPerSecond).restore(archive, vmid, wish, log);
               pools.put(pool, log);
               first.begin(guests, ha, vmid, log);
             })

@@ -152,7 +152,7 @@ final class SnapshotMethods implements MethodSet {
         call,
         "qmsnapshot",
         log -> {
-          guests.snapshots().take(vmid, name, description, memory, new TaskProgress(log));
+          guests.snapshots().take(vmid, name, description, memory, log);
           guests.replication().snapshotWarning(vmid).ifPresent(log::warn);
         });
   }
@@ -161,10 +161,7 @@ final class SnapshotMethods implements MethodSet {
     VmId vmid = call.vmid();
     String name = call.path("snapname");
     boolean force = call.flag("force", false);
-    return task(
-        call,
-        "qmdelsnapshot",
-        log -> guests.snapshots().delete(vmid, name, force, new TaskProgress(log)));
+    return task(call, "qmdelsnapshot", log -> guests.snapshots().delete(vmid, name, force, log));
   }
 
   private Object rollback(Call call) throws IOException {
@@ -175,9 +172,9 @@ final class SnapshotMethods implements MethodSet {
         call,
         "qmrollback",
         log -> {
-          guests.snapshots().rollback(vmid, name, new TaskProgress(log));
+          guests.snapshots().rollback(vmid, name, log);
           if (start || guests.isAsleep(vmid)) {
-            guests.start(vmid, false, new TaskProgress(log));
+            guests.start(vmid, false, log);
           }
         });
   }

@@ -3,10 +3,10 @@ package org.quorate.api.replication;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.quorate.guest.Progress;
 import org.quorate.guest.Replication;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.replication.Point;
+import org.quorate.model.Progress;
 import org.quorate.model.replication.ReplicationJob;
 
 /** Copies guests' disks by QEMU. */

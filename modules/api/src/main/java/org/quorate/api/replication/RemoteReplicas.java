@@ -12,7 +12,6 @@ import org.quorate.api.Caller;
 import org.quorate.api.OtherNodes;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
-import org.quorate.guest.Refused;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
@@ -21,6 +20,7 @@ import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** Another node's {@link ReplicaHostMethods}, asked by this node as root. */

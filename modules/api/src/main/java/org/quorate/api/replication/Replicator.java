@@ -2,7 +2,7 @@ package org.quorate.api.replication;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.quorate.guest.Progress;
+import org.quorate.model.Progress;
 import org.quorate.model.replication.ReplicationJob;
 
 /** Does what a job asks for. */

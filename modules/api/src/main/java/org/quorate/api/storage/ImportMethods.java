@@ -16,13 +16,12 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.qemu.TaskProgress;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.guest.Guests;
 import org.quorate.guest.ovf.OvfMachine;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
@@ -98,7 +97,7 @@ public final class ImportMethods implements MethodSet {
               if (content.isPresent()) {
                 copyFile(from, content.get(), to, log);
               } else {
-                guests.imports().copy(from, to, new TaskProgress(log));
+                guests.imports().copy(from, to, log);
               }
             })
         .toString();
@@ -119,7 +118,7 @@ public final class ImportMethods implements MethodSet {
     }
   }
 
-  private void copyFile(VolumeId from, Content content, VolumeId to, TaskLog log)
+  private void copyFile(VolumeId from, Content content, VolumeId to, Progress log)
       throws IOException {
     String name = to.name().substring(to.name().indexOf('/') + 1);
     try (Receiving receiving = storages.files(to.storage()).receive(content, name)) {

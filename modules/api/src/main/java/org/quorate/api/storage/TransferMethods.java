@@ -15,12 +15,12 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.api.storage.download.AddressGuard;
 import org.quorate.api.storage.download.Download;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
 import org.quorate.storage.DiskSize;
@@ -128,7 +128,7 @@ final class TransferMethods implements MethodSet {
       Checksum checksum,
       long room,
       long length,
-      Optional<TaskLog> log)
+      Optional<Progress> log)
       throws IOException {
     requireRoom(length, room);
     byte[] chunk = new byte[CHUNK];

@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.io.Writer;
 import java.time.Duration;
 import org.quorate.api.TaskBody;
-import org.quorate.api.TaskLog;
+import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One task while it runs: carries out the body and keeps the log. */
-final class RunningTask implements TaskLog {
+final class RunningTask implements Progress {
   private static final Logger LOG = LoggerFactory.getLogger(RunningTask.class);
 
   /** A runaway body must not fill the disk. */

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Verb;
 import org.quorate.api.access.ApiTokens;
 import org.quorate.api.access.Sessions;
@@ -42,6 +41,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.UserId;
 
 /** Two nodes renew their authority over real TLS; a third was removed before, with its keys. */
@@ -241,8 +241,8 @@ class AuthorityMethodsTest {
     }
   }
 
-  private final TaskLog log =
-      new TaskLog() {
+  private final Progress log =
+      new Progress() {
         @Override
         public void line(String text) {
           said.add(text);

@@ -3,11 +3,11 @@ package org.quorate.api.cluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.api.TaskLog;
 import org.quorate.api.services.Services;
+import org.quorate.model.Progress;
 
 /** A host's units and a task's log, remembered. Its power can be cut at any of them. */
-final class FakeHost implements Services, TaskLog {
+final class FakeHost implements Services, Progress {
   /** Nothing catches it, as nothing runs without power. */
   static final class PowerCut extends Error {
     private static final long serialVersionUID = 1;

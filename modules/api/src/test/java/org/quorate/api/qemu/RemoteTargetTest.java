@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 import org.quorate.api.OtherNodes;
-import org.quorate.guest.Refused;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
@@ -21,6 +20,7 @@ import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.qemu.Arrangement;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** What a source makes of another node's answers, whatever they are. */

@@ -27,10 +27,10 @@ import org.quorate.api.OtherNodes;
 import org.quorate.api.Page;
 import org.quorate.api.Request;
 import org.quorate.api.TaskBody;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Tasks;
 import org.quorate.api.replication.ManualScheduler;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import tools.jackson.databind.json.JsonMapper;
@@ -116,7 +116,7 @@ final class Daemon implements OtherNodes, InstantSource {
   private void runTask(TaskBody body) {
     try {
       body.run(
-          new TaskLog() {
+          new Progress() {
             @Override
             public void line(String text) {
               cluster.log(node, text);

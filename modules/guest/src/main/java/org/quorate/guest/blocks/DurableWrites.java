@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.qmp.QmpException;
+import org.quorate.model.io.DurableFile;
 import org.quorate.storage.process.Whole;
 
 /**

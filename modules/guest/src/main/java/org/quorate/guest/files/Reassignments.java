@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.Whole;

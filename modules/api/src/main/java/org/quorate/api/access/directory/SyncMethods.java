@@ -7,11 +7,11 @@ import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.removal.RemovedUsers;
+import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Section;
 
@@ -65,7 +65,7 @@ public final class SyncMethods implements MethodSet {
    *
    * @param dry only tells what would change
    */
-  void sync(String name, SyncOptions wish, boolean dry, TaskLog log) throws IOException {
+  void sync(String name, SyncOptions wish, boolean dry, Progress log) throws IOException {
     Section realm = directory(name);
     log.line("reading the directory of realm '" + name + "'");
     DirectoryListing listing = new DirectoryReader(realm, realms.password(name)).read();

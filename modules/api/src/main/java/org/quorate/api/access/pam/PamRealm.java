@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.access.PasswordCheck;
-import org.quorate.guest.migration.Answer;
 
 /**
  * The realm {@code pam}. PAM blocks for seconds after a wrong password, inside C: checks therefore

@@ -9,13 +9,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.quorate.api.ApiException;
-import org.quorate.api.TaskLog;
 import org.quorate.api.cluster.join.OwnAddress;
 import org.quorate.api.cluster.witness.WitnessMethods.Configuration;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 
 /**
  * Adds, moves and removes links of a running cluster. All nodes have to be there. Before a link is
@@ -48,7 +48,7 @@ public final class LinkChange {
   }
 
   /** With one more link, on which each node has its address in the network. */
-  public void add(int link, OwnAddress network, TaskLog log)
+  public void add(int link, OwnAddress network, Progress log)
       throws IOException, InterruptedException {
     if (links().contains(link)) {
       throw ApiException.failed("there is a link " + link + ": change it, or take another number");
@@ -59,7 +59,7 @@ public final class LinkChange {
   }
 
   /** The link moves to another network, while another link carries the cluster. */
-  public void change(int link, OwnAddress network, TaskLog log)
+  public void change(int link, OwnAddress network, Progress log)
       throws IOException, InterruptedException {
     SortedMap<NodeName, LinkAddress> before = of(link);
     Map<NodeName, LinkReport> reports = reports();
@@ -80,13 +80,13 @@ public final class LinkChange {
     }
   }
 
-  public void remove(int link, TaskLog log) throws IOException, InterruptedException {
+  public void remove(int link, Progress log) throws IOException, InterruptedException {
     var unused = of(link);
     requireOther(link, reports());
     take(link, log);
   }
 
-  private void put(int link, SortedMap<NodeName, LinkAddress> addresses, TaskLog log)
+  private void put(int link, SortedMap<NodeName, LinkAddress> addresses, Progress log)
       throws IOException, InterruptedException {
     log.line("link " + link + ": " + addresses);
     configuration.change(conf -> conf.withLink(link, addresses));
@@ -102,7 +102,7 @@ public final class LinkChange {
     log.line("all nodes are connected on link " + link);
   }
 
-  private void take(int link, TaskLog log) throws IOException, InterruptedException {
+  private void take(int link, Progress log) throws IOException, InterruptedException {
     configuration.change(conf -> conf.withoutLink(link));
     await("no node uses link " + link, report -> !report.links().containsKey(link));
     log.line("no node uses link " + link + " any more");

@@ -17,12 +17,12 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.cluster.join.OwnAddress;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.storage.process.Program;
 
 /** {@code /cluster/config/qdevice}: the witness of this cluster. */
@@ -159,7 +159,7 @@ public final class WitnessMethods implements MethodSet {
     return step;
   }
 
-  private void overSsh(WitnessHost host, String cluster, TaskLog log)
+  private void overSsh(WitnessHost host, String cluster, Progress log)
       throws IOException, InterruptedException {
     log.line("asking " + host.address() + " for its authority");
     byte[] authority = host.run(WitnessHost.tellAuthority());

@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.quorate.api.ApiException;
-import org.quorate.api.TaskLog;
 import org.quorate.api.disclosure.InterfacesView;
 import org.quorate.api.host.HostCommands;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.storage.process.Whole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +36,7 @@ public final class Reload {
   /** Plugs in again those interfaces of running guests that a reload has unplugged. */
   @FunctionalInterface
   public interface Reconnection {
-    void run(TaskLog log) throws IOException, InterruptedException;
+    void run(Progress log) throws IOException, InterruptedException;
   }
 
   /**
@@ -68,7 +68,7 @@ public final class Reload {
     }
   }
 
-  void run(TaskLog log) throws IOException, InterruptedException {
+  void run(Progress log) throws IOException, InterruptedException {
     Set<NodeName> seen = members.get();
     // A text that ifupdown2 cannot read is refused before anything changes.
     var readable =
@@ -94,7 +94,7 @@ public final class Reload {
     }
   }
 
-  private void reconnect(TaskLog log) throws InterruptedException {
+  private void reconnect(Progress log) throws InterruptedException {
     try {
       guests.run(log);
     } catch (IOException failed) {
@@ -103,7 +103,7 @@ public final class Reload {
   }
 
   /** It complains as well of interfaces that nobody changed, and sets up all others. */
-  private void load(TaskLog log) throws InterruptedException {
+  private void load(Progress log) throws InterruptedException {
     try {
       host.run(List.of("ifreload", "--all")).lines().forEach(log::line);
     } catch (IOException complaint) {

@@ -12,16 +12,16 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
-import org.quorate.api.TaskLog;
 import org.quorate.api.cluster.join.OwnAddress;
 import org.quorate.api.cluster.witness.WitnessMethods;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 
 /** Links of a cluster of two change; whatever happens, one that connects everybody is left. */
-class LinkChangeTest implements WitnessMethods.Configuration, TaskLog {
+class LinkChangeTest implements WitnessMethods.Configuration, Progress {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");
 

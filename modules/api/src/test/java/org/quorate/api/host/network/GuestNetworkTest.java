@@ -25,17 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.api.TaskLog;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.host.HostPrograms;
-import org.quorate.api.qemu.TaskProgress;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
-import org.quorate.guest.Progress;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.process.Program;
@@ -83,7 +81,7 @@ class GuestNetworkTest {
   Path dir;
 
   private final List<String> log = new CopyOnWriteArrayList<>();
-  private final TaskLog task = new TasksAtOnce.Lines(log);
+  private final Progress task = new TasksAtOnce.Lines(log);
   private Guests guests;
 
   private static String run(String... argv) throws IOException, InterruptedException {
@@ -136,7 +134,7 @@ class GuestNetworkTest {
   }
 
   private void repair() throws IOException, InterruptedException {
-    guests.cables().repair(new TaskProgress(task));
+    guests.cables().repair(task);
   }
 
   /** Through the API. */

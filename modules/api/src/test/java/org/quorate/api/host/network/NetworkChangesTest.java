@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Page;
-import org.quorate.api.TaskLog;
 import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
 import org.quorate.api.host.HostCommands;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 
 /** A node's network is changed, tried, and taken back when it cost the node its cluster. */
@@ -93,7 +93,7 @@ class NetworkChangesTest {
         (type, id, user, body) -> {
           try {
             body.run(
-                new TaskLog() {
+                new Progress() {
                   @Override
                   public void line(String text) {
                     log.add(text);

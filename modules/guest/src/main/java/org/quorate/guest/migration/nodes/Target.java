@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import org.quorate.guest.Refused;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.start.StartObstacle;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**

@@ -8,9 +8,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.quorate.guest.files.DurableFile;
 import org.quorate.guest.replication.Point;
 import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 

@@ -2,9 +2,9 @@ package org.quorate.guest.replication.nodes;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.quorate.guest.Refused;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.replication.Point;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**

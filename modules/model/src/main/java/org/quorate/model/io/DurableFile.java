@@ -1,4 +1,4 @@
-package org.quorate.guest.files;
+package org.quorate.model.io;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

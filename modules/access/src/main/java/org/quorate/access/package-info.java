@@ -1,0 +1,2 @@
+/** Users, realms, API tokens, two-factor authentication and privileges. */
+package org.quorate.access;

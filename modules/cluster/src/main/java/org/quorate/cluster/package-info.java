@@ -1,0 +1,2 @@
+/** Creating and joining a cluster, Corosync links, the QDevice and certificates. */
+package org.quorate.cluster;

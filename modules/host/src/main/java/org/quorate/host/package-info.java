@@ -1,0 +1,2 @@
+/** A node's network, disks, hardware and services. */
+package org.quorate.host;

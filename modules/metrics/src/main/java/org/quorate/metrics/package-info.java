@@ -1,0 +1,2 @@
+/** Metric history and export to metric servers. */
+package org.quorate.metrics;

@@ -1,0 +1,73 @@
+package org.quorate.model;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operation is not allowed now; nothing was done. The message is for the administrator and
+ * names the remedy.
+ */
+public final class Refused extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /** Why. The API maps each reason to a status code. */
+  public enum Reason {
+    /** The state of the object or of the cluster forbids it. */
+    STATE,
+    /** See {@link Refused#parameters()}. */
+    PARAMETER,
+    /** The credentials are missing or wrong. */
+    UNAUTHENTICATED,
+    /** The caller lacks a privilege. */
+    FORBIDDEN,
+    NOT_FOUND,
+    /** A limit on the number or rate of requests is reached. */
+    LIMIT
+  }
+
+  private final Reason reason;
+  private final transient Map<String, String> parameters;
+
+  public Refused(String message) {
+    this(Reason.STATE, message);
+  }
+
+  public Refused(String message, Throwable cause) {
+    this(Reason.STATE, message, Map.of(), cause);
+  }
+
+  public Refused(Reason reason, String message) {
+    this(reason, message, Map.of(), null);
+  }
+
+  private Refused(
+      Reason reason, String message, Map<String, String> parameters, @Nullable Throwable cause) {
+    super(message, cause);
+    this.reason = reason;
+    this.parameters = Map.copyOf(parameters);
+  }
+
+  /** The value of one named parameter is wrong. */
+  public static Refused parameter(String name, String why) {
+    return ofParameters(Map.of(name, why));
+  }
+
+  /** The values of these parameters are wrong. */
+  public static Refused ofParameters(Map<String, String> why) {
+    return new Refused(Reason.PARAMETER, "Parameter verification failed.", why, null);
+  }
+
+  /** The caller lacks the privilege that {@code missing} names. */
+  public static Refused denied(String missing) {
+    return new Refused(Reason.FORBIDDEN, "Permission check failed (" + missing + ")");
+  }
+
+  public Reason reason() {
+    return reason;
+  }
+
+  /** What is wrong with each parameter; empty unless the reason is {@link Reason#PARAMETER}. */
+  public Map<String, String> parameters() {
+    return parameters;
+  }
+}

@@ -1,0 +1,2 @@
+/** Long operations: the journal that recovers them after a crash, tasks and the scheduler. */
+package org.quorate.operations;
