@@ -8,13 +8,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
-import org.quorate.api.overview.ClusterView;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 
 /** The cluster as it was when a command first asked for it. */
 final class BesideCluster implements ClusterView {
@@ -74,9 +74,9 @@ final class BesideCluster implements ClusterView {
       return first.get(ANSWER_MAX_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw ApiException.failed("interrupted");
+      throw new Refused("interrupted");
     } catch (ExecutionException | TimeoutException silent) {
-      throw ApiException.failed(
+      throw new Refused(
           "the cluster file system does not answer: 'systemctl status pve-cluster' says why");
     }
   }

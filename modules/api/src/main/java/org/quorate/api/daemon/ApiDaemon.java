@@ -16,7 +16,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -118,7 +117,6 @@ import org.quorate.api.metrics.MetricMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.options.WakeMethods;
 import org.quorate.api.overview.ChangeMethods;
-import org.quorate.api.overview.ClusterFsView;
 import org.quorate.api.overview.ClusterMethods;
 import org.quorate.api.overview.ConfigNotices;
 import org.quorate.api.overview.GuestConfigs;
@@ -158,6 +156,7 @@ import org.quorate.ceph.Place;
 import org.quorate.ceph.Safety;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.ClusterFsView;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.Watch;
@@ -170,6 +169,7 @@ import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -597,7 +597,7 @@ public final class ApiDaemon implements AutoCloseable {
   private static Optional<String> clusterName(ClusterFsView cluster) {
     try {
       return Optional.of(cluster.info().cluster()).filter(name -> !name.isEmpty());
-    } catch (ApiException away) {
+    } catch (Refused away) {
       return Optional.empty();
     }
   }
@@ -650,7 +650,7 @@ public final class ApiDaemon implements AutoCloseable {
               .map(ClusterNode::name)
               .collect(Collectors.toSet())
           : Set.of();
-    } catch (ApiException away) {
+    } catch (Refused away) {
       return Set.of();
     }
   }

@@ -9,19 +9,19 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.api.fencing.FencingMethods;
 import org.quorate.api.ha.HaFenceMethods;
 import org.quorate.api.ha.HaResources;
-import org.quorate.api.overview.ClusterView;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.locks.EtcPveLocks;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 
 /** The daemon's methods for fence devices, on one shared access to the devices. */
@@ -59,7 +59,7 @@ final class FenceWiring {
   private static Optional<ClusterInfo> info(ClusterView cluster) {
     try {
       return Optional.of(cluster.info());
-    } catch (ApiException away) {
+    } catch (Refused away) {
       return Optional.empty();
     }
   }

@@ -21,14 +21,15 @@ import org.quorate.api.console.ConsoleEnd;
 import org.quorate.api.console.Consoles;
 import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.forward.HttpsNodes;
-import org.quorate.api.overview.ClusterView;
 import org.quorate.api.pki.AuthorityRenewal;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeTls;
 import org.quorate.api.rest.RestServer;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -177,7 +178,7 @@ final class HttpsDoor implements OtherNodes, AutoCloseable {
     try {
       ClusterInfo info = cluster.info();
       return info.quorate() && info.synced();
-    } catch (ApiException nobodyToAsk) {
+    } catch (Refused nobodyToAsk) {
       // On top of another /etc/pve (a pmxcfs) the files themselves say whether they are writable.
       return true;
     }
@@ -207,11 +208,15 @@ final class HttpsDoor implements OtherNodes, AutoCloseable {
   }
 
   private Optional<HttpsNodes.Address> address(NodeName node) {
-    return cluster
-        .info()
-        .node(node)
-        .filter(known -> !known.ip().isEmpty())
-        .map(known -> new HttpsNodes.Address(known.ip(), ApiSettings.PORT));
+    try {
+      return cluster
+          .info()
+          .node(node)
+          .filter(known -> !known.ip().isEmpty())
+          .map(known -> new HttpsNodes.Address(known.ip(), ApiSettings.PORT));
+    } catch (Refused unavailable) {
+      throw ApiException.of(unavailable);
+    }
   }
 
   private ConsoleEnd console(NodeName node, Request request) throws IOException {

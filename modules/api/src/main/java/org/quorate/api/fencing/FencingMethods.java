@@ -14,10 +14,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.overview.ClusterView;
 import org.quorate.clusterfs.client.ClusterDaemon;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,7 +148,7 @@ public final class FencingMethods implements MethodSet {
             Object answer = action.on(node, call);
             auditLog.accept(call.user(), what + ": OK");
             return answer;
-          } catch (IOException | ApiException failed) {
+          } catch (IOException | ApiException | Refused failed) {
             auditLog.accept(call.user(), what + ": " + failed.getMessage());
             throw failed;
           }

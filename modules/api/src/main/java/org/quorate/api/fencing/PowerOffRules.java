@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.quorate.api.overview.ClusterView;
-import org.quorate.api.overview.Published;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.corosync.quorum.VoteFlag;
@@ -57,11 +57,11 @@ final class PowerOffRules {
 
   private List<String> guests(ClusterInfo info, NodeName node) throws IOException {
     boolean online = info.node(node).filter(one -> one.member() && one.online()).isPresent();
-    boolean reports = online && cluster.published(node, Published.GUESTS).isPresent();
+    boolean reports = online && cluster.published(node, PublishedStatus.GUESTS).isPresent();
     Set<String> running = new TreeSet<>();
     Set<String> unknown = new TreeSet<>();
     if (reports) {
-      new Published(cluster)
+      new PublishedStatus(cluster)
           .guests(node)
           .forEach(
               (vmid, state) -> {

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.quorate.api.ApiException;
 import org.quorate.api.sections.JobSchedule;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +63,7 @@ public final class ArmingTimer {
             if (mine.getAsBoolean() && commands.armIfDue()) {
               LOG.info("HA is armed again: the time for which it was disarmed is over");
             }
-          } catch (IOException | ApiException again) {
+          } catch (IOException | ApiException | Refused again) {
             LOG.warn("HA is to be armed again: {}", again.getMessage());
           }
           return seen;

@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.overview.ClusterView;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.explain.NodeSentences;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.SituationFiles;

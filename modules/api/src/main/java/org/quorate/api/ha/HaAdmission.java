@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
-import org.quorate.api.overview.ClusterView;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.forecast.Capacity;

@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.quorate.api.ApiException;
 import org.quorate.api.TextDigest;
-import org.quorate.api.overview.ClusterView;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.fencing.agent.FenceFile;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.PlacementFiles;
@@ -17,6 +17,7 @@ import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.Sites;
 
@@ -127,7 +128,7 @@ final class HaEdits {
     }
     try {
       lock.hold(cluster.info().nodeid(), work);
-    } catch (ApiException | InvalidInput refused) {
+    } catch (ApiException | InvalidInput | Refused refused) {
       throw refused;
     } catch (Exception failed) {
       throw ApiException.failed(String.valueOf(failed.getMessage()));

@@ -8,7 +8,7 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
-import org.quorate.api.overview.ClusterView;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.model.ServiceId;
 
 /** {@code /cluster/ha/quorate}: why guests are where they are, and what losses would mean. */

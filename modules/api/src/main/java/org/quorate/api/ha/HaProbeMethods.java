@@ -11,7 +11,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.overview.ClusterView;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.model.ServiceId;
 

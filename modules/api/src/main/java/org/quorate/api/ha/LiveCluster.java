@@ -5,10 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.quorate.api.overview.ClusterView;
-import org.quorate.api.overview.GuestState;
-import org.quorate.api.overview.Published;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.files.NodeLoads;
 import org.quorate.ha.files.SituationFiles;
@@ -25,13 +25,13 @@ import org.quorate.model.config.Flag;
 final class LiveCluster implements SituationFiles.Live {
   private final ClusterView view;
   private final ClusterInfo cluster;
-  private final Published published;
+  private final PublishedStatus published;
   private final Map<NodeName, Optional<Function<VmId, GuestState>>> states = new HashMap<>();
 
   LiveCluster(ClusterView view) {
     this.view = view;
     this.cluster = view.info();
-    this.published = new Published(view);
+    this.published = new PublishedStatus(view);
   }
 
   @Override

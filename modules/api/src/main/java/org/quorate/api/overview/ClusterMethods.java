@@ -20,8 +20,10 @@ import org.quorate.api.Verb;
 import org.quorate.api.overview.GuestConfigs.Guest;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.config.NextId;
 import org.quorate.model.VmId;
 
@@ -34,14 +36,14 @@ public final class ClusterMethods implements MethodSet {
 
   private final ClusterView cluster;
   private final Resources resources;
-  private final Published published;
+  private final PublishedStatus published;
   private final GuestConfigs guests;
   private final KnownAnswers answers;
 
   public ClusterMethods(ClusterView cluster, Resources resources, GuestConfigs guests) {
     this.cluster = cluster;
     this.resources = resources;
-    this.published = new Published(cluster);
+    this.published = new PublishedStatus(cluster);
     this.guests = guests;
     this.answers = new KnownAnswers(guests.etcPve(), cluster);
   }

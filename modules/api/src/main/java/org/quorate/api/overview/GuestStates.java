@@ -1,6 +1,7 @@
 package org.quorate.api.overview;
 
 import java.util.Map;
+import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.model.VmId;
 
 /** The guests of this node as they are now. */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.Call;
 import org.quorate.api.Prepared;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
 
 /**
  * The answers of /cluster/resources, which programs ask for every few seconds, kept until something

@@ -13,6 +13,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,11 +106,11 @@ public final class Publisher implements AutoCloseable {
     // All is read first: its history is kept while there is nobody to tell.
     Map<String, byte[]> state = new LinkedHashMap<>();
     Map<VmId, Map<String, Object>> guests = sources.guests().now();
-    state.put(Published.GUESTS, guests(guests, false));
-    state.put(Published.WAITING, guests(guests, true));
-    state.put(Published.TASKS, JSON.writeValueAsBytes(sources.tasks().get()));
-    state.put(Published.STORAGES, JSON.writeValueAsBytes(sources.storages().get()));
-    state.put(Published.NODE, JSON.writeValueAsBytes(sources.node().get()));
+    state.put(PublishedStatus.GUESTS, guests(guests, false));
+    state.put(PublishedStatus.WAITING, guests(guests, true));
+    state.put(PublishedStatus.TASKS, JSON.writeValueAsBytes(sources.tasks().get()));
+    state.put(PublishedStatus.STORAGES, JSON.writeValueAsBytes(sources.storages().get()));
+    state.put(PublishedStatus.NODE, JSON.writeValueAsBytes(sources.node().get()));
     for (Map.Entry<String, byte[]> one : state.entrySet()) {
       tell(one.getKey(), one.getValue());
     }

@@ -19,6 +19,9 @@ import org.quorate.api.overview.GuestConfigs.Guest;
 import org.quorate.api.overview.GuestConfigs.Kind;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
@@ -37,7 +40,7 @@ public final class Resources {
   private static final Map<String, Object> UNKNOWN = Map.of("status", "unknown");
 
   private final ClusterView cluster;
-  private final Published published;
+  private final PublishedStatus published;
   private final GuestConfigs guests;
   private final Path managerStatus;
   private final Supplier<UserFile> users;
@@ -55,7 +58,7 @@ public final class Resources {
   public Resources(ClusterView cluster, GuestConfigs guests, Supplier<UserFile> users) {
     this.users = users;
     this.cluster = cluster;
-    this.published = new Published(cluster);
+    this.published = new PublishedStatus(cluster);
     this.guests = guests;
     this.managerStatus = guests.etcPve().resolve("ha/manager_status");
   }

@@ -4,17 +4,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.quorate.api.ApiException;
 import org.quorate.api.OtherNodes;
-import org.quorate.api.overview.ClusterView;
 import org.quorate.api.replication.RemoteReplicas;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.guest.Quorum;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 
 /** The cluster as a migration needs it; while nobody tells, this node counts as alone. */
 public final class ClusterNodes implements Cluster {
@@ -31,7 +31,7 @@ public final class ClusterNodes implements Cluster {
   private Optional<ClusterInfo> info() {
     try {
       return Optional.of(cluster.info());
-    } catch (ApiException away) {
+    } catch (Refused away) {
       return Optional.empty();
     }
   }

@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.quorate.api.ApiException;
-import org.quorate.api.overview.ClusterView;
-import org.quorate.api.overview.Published;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.Durability;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.Quorum;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** Asks quorate-clusterfs, at each look anew, whether /etc/pve is what a majority has. */
@@ -36,13 +36,13 @@ public final class QuorumNow implements Quorum {
 
   private final ClusterFsClient client;
   private final Path etcPve;
-  private final Published published;
+  private final PublishedStatus published;
   private final ClusterView cluster;
 
   public QuorumNow(ClusterFsClient client, ClusterView cluster, Path etcPve) {
     this.client = client;
     this.cluster = cluster;
-    this.published = new Published(cluster);
+    this.published = new PublishedStatus(cluster);
     this.etcPve = etcPve;
   }
 
@@ -69,7 +69,7 @@ public final class QuorumNow implements Quorum {
           .map(ClusterNode::name)
           .filter(node -> published.guests(node).containsKey(vmid.toString()))
           .findFirst();
-    } catch (ApiException away) {
+    } catch (Refused away) {
       return Optional.empty();
     }
   }

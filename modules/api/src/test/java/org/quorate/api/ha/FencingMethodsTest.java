@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.Verb;
-import org.quorate.api.overview.Published;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.AgentSaid;
@@ -60,7 +60,7 @@ class FencingMethodsTest extends HaStory {
     nodes = 3;
     write("ha/fence.cfg", DEVICES);
     write("corosync.conf", "totem {\n token: 10\n}\n");
-    published.put("node2 " + Published.GUESTS, "{}");
+    published.put("node2 " + PublishedStatus.GUESTS, "{}");
     agents =
         (device, action, timeout, end) -> {
           end.accept(new AgentResult(act(device, action), "no reply", Duration.ZERO));
@@ -178,7 +178,7 @@ class FencingMethodsTest extends HaStory {
   void aWatchdogDrillThatAGuestCancelledBlamesNoWatchdog() {
     watchdogs =
         (node, call) -> {
-          published.put("node2 " + Published.GUESTS, "{\"101\":{\"status\":\"running\"}}");
+          published.put("node2 " + PublishedStatus.GUESTS, "{\"101\":{\"status\":\"running\"}}");
           return Map.of("watchdog", "softdog", "reset-within-ms", 0);
         };
     refused(Verb.POST, OF_NODE2 + "drill", Map.of("watchdog", "1"), "the drill has no result");
@@ -205,14 +205,14 @@ class FencingMethodsTest extends HaStory {
   @ParameterizedTest
   @ValueSource(strings = {"off", "cycle", "drill"})
   void powerIsNotCutUnderGuestsOrAtTheCostOfQuorum(String command) throws IOException {
-    published.put("node2 " + Published.GUESTS, "{\"101\":{\"status\":\"running\"}}");
+    published.put("node2 " + PublishedStatus.GUESTS, "{\"101\":{\"status\":\"running\"}}");
     refused(Verb.POST, OF_NODE2 + command, Map.of(), "guests run there (101)");
     published.clear();
     resources.files().tree().directories("nodes/node2/qemu-server");
     write("nodes/node2/qemu-server/101.conf", "memory: 96\n");
     refused(
         Verb.POST, OF_NODE2 + command, Map.of(), "does not report whether its guests run (101)");
-    published.put("node2 " + Published.GUESTS, "{\"101\":{\"status\":\"stopped\"}}");
+    published.put("node2 " + PublishedStatus.GUESTS, "{\"101\":{\"status\":\"stopped\"}}");
     offline.add("node3");
     refused(Verb.POST, OF_NODE2 + command, Map.of(), "the cluster would lose quorum");
     refused(Verb.POST, ROOT + "/node1/" + command, Map.of(), "run the command on another node");
@@ -250,7 +250,7 @@ class FencingMethodsTest extends HaStory {
 
   @Test
   void aForcedOffIsProofAndLastsUntilOn() throws IOException {
-    published.put("node2 " + Published.GUESTS, "{\"101\":{\"status\":\"running\"}}");
+    published.put("node2 " + PublishedStatus.GUESTS, "{\"101\":{\"status\":\"running\"}}");
     locks.put("priv/lock/ha_agent_node2_lock", new LockStore.Owner(2, "held"));
     assertThat(row(post("off", FORCE))).containsEntry("power", "off");
     assertThat(resources.files().ledger(NODE2).proven().locks()).containsExactly("held");

@@ -26,7 +26,10 @@ import org.quorate.api.Verb;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -89,7 +92,7 @@ class ClusterMethodsTest {
     assertThat(rows.get(1))
         .containsEntry("status", "stopped")
         .containsEntry("status-reason", "waiting");
-    assertThat(new Published(new FakeCluster()).state(new NodeName("n1"), new VmId(100)))
+    assertThat(new PublishedStatus(new FakeCluster()).state(new NodeName("n1"), new VmId(100)))
         .contains(new GuestState("running", "io-error", Optional.of("full")));
   }
 

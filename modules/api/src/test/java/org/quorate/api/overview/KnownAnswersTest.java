@@ -19,6 +19,7 @@ import org.quorate.api.Privileges;
 import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;

@@ -26,6 +26,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,7 +87,7 @@ public final class ClockWatch implements MethodSet, Closeable {
       while (true) {
         try {
           look();
-        } catch (ApiException away) {
+        } catch (Refused away) {
           LOG.debug("clocks are not compared: {}", away.getMessage());
         }
         Thread.sleep(LOOK_EVERY);

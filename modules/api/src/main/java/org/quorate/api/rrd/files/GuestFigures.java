@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.OtherNodes;
 import org.quorate.api.Request;
@@ -17,6 +16,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.rrd.Kind;
 import org.quorate.api.rrd.Timeframe;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** A guest's history, put together from all nodes on which it ran. */
@@ -101,7 +101,7 @@ public final class GuestFigures {
   private List<NodeName> members() {
     try {
       return others.get();
-    } catch (ApiException away) {
+    } catch (Refused away) {
       return List.of();
     }
   }

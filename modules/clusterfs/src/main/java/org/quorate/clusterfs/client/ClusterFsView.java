@@ -1,16 +1,12 @@
-package org.quorate.api.overview;
+package org.quorate.clusterfs.client;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
-import org.quorate.clusterfs.client.ClusterEvent;
-import org.quorate.clusterfs.client.ClusterFsClient;
-import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 
 /** Over quorate-clusterfs' socket; membership comes by the watch stream, so it is never old. */
 public final class ClusterFsView implements ClusterView {
@@ -62,8 +58,8 @@ public final class ClusterFsView implements ClusterView {
     }
   }
 
-  private static ApiException unavailable(IOException e) {
+  private static Refused unavailable(IOException e) {
     // The client's sentence already says what to look at.
-    return ApiException.failed(String.valueOf(e.getMessage()));
+    return new Refused(String.valueOf(e.getMessage()), e);
   }
 }

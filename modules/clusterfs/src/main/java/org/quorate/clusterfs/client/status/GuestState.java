@@ -1,4 +1,4 @@
-package org.quorate.api.overview;
+package org.quorate.clusterfs.client.status;
 
 import java.util.Map;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package org.quorate.api.overview;
+package org.quorate.clusterfs.client.status;
 
 import java.util.Arrays;
 import java.util.Collections;
@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What every node tells the others about itself, as JSON under one key each. */
-public final class Published {
+public final class PublishedStatus {
   /** {@code {"100":{"status":"running","cpu":0.1,"mem":…,"uptime":…}}}. */
   public static final String GUESTS = "quorate-guests";
 
@@ -22,7 +23,7 @@ public final class Published {
    * Stopped guests whose start waits, in the same form. They have a key of their own because
    * earlier releases take every guest under {@link #GUESTS} for running.
    */
-  static final String WAITING = "quorate-guests-waiting";
+  public static final String WAITING = "quorate-guests-waiting";
 
   /** {@code {"cpu":…,"maxcpu":…,"mem":…,"maxmem":…,"disk":…,"maxdisk":…,"uptime":…}}. */
   public static final String NODE = "quorate-node";
@@ -42,7 +43,7 @@ public final class Published {
 
   private record Told(byte[] text, Map<String, Map<String, Object>> guests) {}
 
-  public Published(ClusterView cluster) {
+  public PublishedStatus(ClusterView cluster) {
     this.cluster = cluster;
   }
 
@@ -61,7 +62,7 @@ public final class Published {
   }
 
   /** {@link #guests}, and the stopped guests whose start waits. */
-  Map<String, Map<String, Object>> states(NodeName node) {
+  public Map<String, Map<String, Object>> states(NodeName node) {
     Map<String, Map<String, Object>> states = new HashMap<>(guests(object(node, WAITING)));
     if (states.isEmpty()) {
       return guests(node);
@@ -105,11 +106,11 @@ public final class Published {
     return object(node, NODE);
   }
 
-  List<Map<String, Object>> tasks(NodeName node) {
+  public List<Map<String, Object>> tasks(NodeName node) {
     return rows(node, TASKS);
   }
 
-  List<Map<String, Object>> storages(NodeName node) {
+  public List<Map<String, Object>> storages(NodeName node) {
     return rows(node, STORAGES);
   }
 
@@ -133,7 +134,7 @@ public final class Published {
   }
 
   private Optional<Object> read(NodeName node, String key) {
-    return cluster.published(node, key).map(Published::parsed);
+    return cluster.published(node, key).map(PublishedStatus::parsed);
   }
 
   /** A node's text may be damaged or of another version: then nothing is known of it. */

@@ -1,17 +1,15 @@
-package org.quorate.api.overview;
+package org.quorate.clusterfs.client;
 
 import java.util.List;
 import java.util.Optional;
-import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.model.NodeName;
 
-/** What the overview needs of the cluster's file system daemon. */
+/** Membership, published status and log of the cluster, as quorate-clusterfs reports them. */
 public interface ClusterView {
   /**
    * Quorum and membership.
    *
-   * @throws org.quorate.api.ApiException status 500 while the daemon does not answer
+   * @throws org.quorate.model.Refused while the daemon does not answer
    */
   ClusterInfo info();
 

@@ -1,0 +1,4 @@
+/**
+ * The status that each node's API daemon publishes about its guests, storages, tasks and itself.
+ */
+package org.quorate.clusterfs.client.status;
