@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;
 
@@ -208,6 +209,8 @@ final class Access {
           return;
         } catch (ApiException refused) {
           refusals.add(refused);
+        } catch (Refused refused) {
+          refusals.add(ApiException.of(refused));
         }
       }
       throw refusals.getFirst();

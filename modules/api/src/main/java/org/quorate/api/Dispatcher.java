@@ -5,6 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 
 /** Answers requests here, or has the node answer that the path names. */
@@ -45,10 +46,16 @@ public final class Dispatcher {
   public @Nullable Object answer(Request request) {
     try {
       return answered(request);
-    } catch (ApiException refused) {
-      Audit.record(request, refused.status() + " " + refused.sentence().strip());
-      throw refused;
+    } catch (ApiException error) {
+      throw audited(request, error);
+    } catch (Refused refused) {
+      throw audited(request, ApiException.of(refused));
     }
+  }
+
+  private static ApiException audited(Request request, ApiException error) {
+    Audit.record(request, error.status() + " " + error.sentence().strip());
+    return error;
   }
 
   private @Nullable Object answered(Request request) {

@@ -116,7 +116,11 @@ public final class MethodTable {
    * @throws ApiException status 401 or 403
    */
   Privileges.Held check(Found found, Caller caller, Map<String, String> parameters) {
-    return access.admit(found, caller, parameters);
+    try {
+      return access.admit(found, caller, parameters);
+    } catch (Refused refused) {
+      throw ApiException.of(refused);
+    }
   }
 
   /**

@@ -33,10 +33,10 @@ import org.quorate.api.tasks.TaskMethods;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
 import org.quorate.guest.files.GuestLocks;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 
 /** {@code import-from} through qm and the API's methods, with real tasks and a real qemu-img. */

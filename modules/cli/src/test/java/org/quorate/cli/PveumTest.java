@@ -33,7 +33,7 @@ import org.quorate.api.access.directory.SyncMethods;
 import org.quorate.api.access.factors.SecondFactors;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.pools.PoolMethods;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.Tree;
 
 /** What administrators type, and the call that it becomes. */
 class PveumTest {

@@ -23,7 +23,6 @@ import org.quorate.ha.explain.Why;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.files.StorageAbsences;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.ForecastData;
 import org.quorate.ha.forecast.Pace;
@@ -36,6 +35,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.model.replication.ReplicaCatalogText;
+import org.quorate.model.tree.Tree;
 
 /** A {@link Stage} of five nodes whose manager, explanations and forecasts read real files. */
 final class ReplicatedCluster implements AutoCloseable {

@@ -10,9 +10,9 @@ import org.quorate.api.access.directory.RealmFile;
 import org.quorate.api.access.factors.FactorNotices;
 import org.quorate.api.access.files.SecretFile;
 import org.quorate.api.access.users.UserFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.FileNotice;
+import org.quorate.model.tree.Tree;
 
 /** What cannot be read of the files that authentication depends on. */
 public final class AccessNotices {

@@ -5,7 +5,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
-import org.quorate.api.reserve.FileReserve;
+import org.quorate.api.reserve.Reserves;
 
 /**
  * How many permissions a limited account may grant. The size of user.cfg does not bound them: one
@@ -32,7 +32,7 @@ final class AclLimits {
           "'%s' would exceed the limit of %d permissions: grant the roles to a group"
               .formatted(path, MAX_PER_PATH));
     }
-    if (!FileReserve.isAdministrator(call) && exceeds(MAX_TOTAL, before, after, any -> true)) {
+    if (!Reserves.isAdministrator(call) && exceeds(MAX_TOTAL, before, after, any -> true)) {
       throw ApiException.failed(
           "the cluster would exceed the limit of %d permissions: ask an administrator"
               .formatted(MAX_TOTAL));

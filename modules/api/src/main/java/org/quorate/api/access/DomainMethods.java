@@ -15,7 +15,6 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TextDigest;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.directory.RealmFile;
@@ -25,6 +24,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.TextDigest;
 
 /** {@code /access/domains}: the realms that users can log in to. */
 public final class DomainMethods implements MethodSet {

@@ -4,8 +4,8 @@ import java.util.List;
 import org.quorate.api.ApiException;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
-import org.quorate.api.reserve.FileReserve;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.FileReserve;
 
 /** How much of user.cfg one user's API tokens may take. Any user may create tokens. */
 final class TokenLimits {

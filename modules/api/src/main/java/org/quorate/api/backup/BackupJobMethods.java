@@ -20,10 +20,10 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.sections.JobSchedule;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
+import org.quorate.model.tree.SectionFile;
 
 /** {@code /cluster/backup}: the backup jobs of {@code jobs.cfg}. */
 public final class BackupJobMethods implements MethodSet {

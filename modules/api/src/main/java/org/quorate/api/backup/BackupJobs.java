@@ -8,13 +8,13 @@ import java.util.List;
 import org.quorate.api.ApiException;
 import org.quorate.api.Tasks;
 import org.quorate.api.sections.JobSchedule;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.guest.Guests;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
+import org.quorate.model.tree.SectionFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.api.ApiException;
 import org.quorate.api.sections.JobSchedule;
-import org.quorate.api.sections.SectionFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 

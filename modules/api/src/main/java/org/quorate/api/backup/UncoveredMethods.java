@@ -13,13 +13,13 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Section;
+import org.quorate.model.tree.SectionFile;
 import org.quorate.storage.VolumeId;
 
 /** Whom the backup jobs take care of, with which disks, and whom none does. */

@@ -33,7 +33,6 @@ import org.quorate.fencing.watchdog.MultiplexerWatchdog;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HeldStates;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.EtcPveLocks;
@@ -45,6 +44,7 @@ import org.quorate.ha.takeover.host.Systemd;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.Tree;
 
 /** What the command {@code quorate ha} needs, for one call of it. */
 public final class BesideProxmoxVe {

@@ -22,12 +22,12 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.guest.config.Startup;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.tree.Tree;
 
 /** The shutdown of the whole cluster, and each node's part in it. */
 public final class ClusterShutdownMethods implements MethodSet {

@@ -7,11 +7,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.quorate.clusterfs.client.OnBehalf;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.bulk.Turns.Input;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.ChangeAuthor;
 
 /** Carries out what {@link Turns} decides: a thread for each guest that is under way. */
 final class Rounds {
@@ -71,7 +71,7 @@ final class Rounds {
   }
 
   private void begin(VmId vmid) {
-    Callable<Boolean> onBehalf = OnBehalf.elsewhere(() -> work.on(vmid));
+    Callable<Boolean> onBehalf = ChangeAuthor.inherited(() -> work.on(vmid));
     threads.add(Thread.ofPlatform().name("bulk-" + vmid).start(() -> end(vmid, onBehalf)));
   }
 

@@ -3,10 +3,10 @@ package org.quorate.api.ceph;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.quorate.api.FileLock;
 import org.quorate.ceph.SharedConfig;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.config.CephConfig;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 
 /** {@code /etc/pve/ceph.conf}, changed under the cluster's lock. */
 public final class CephFile implements SharedConfig {

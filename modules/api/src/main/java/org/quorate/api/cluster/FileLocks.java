@@ -7,10 +7,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.LockName;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.EtcPveLocks;
+import org.quorate.model.tree.Tree;
 
 /**
  * Lets one node at a time edit a file of {@code /etc/pve}. Each file has a lock of its own, named

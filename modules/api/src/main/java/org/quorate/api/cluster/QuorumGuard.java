@@ -13,9 +13,9 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.QuorumRules;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 
 /**
  * Writes every change of a running cluster's corosync.conf, and refuses one after which the nodes

@@ -5,12 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.quorate.api.ApiException;
-import org.quorate.api.TextDigest;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.fencing.agent.FenceFile;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.PlacementFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.ProbesFile;
@@ -20,6 +18,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.Sites;
+import org.quorate.model.tree.TextDigest;
+import org.quorate.model.tree.Tree;
 
 /**
  * The HA manager's files as people change them: under the cluster's lock, in one step, and not when

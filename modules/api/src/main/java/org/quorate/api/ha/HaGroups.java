@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.api.ApiException;
-import org.quorate.api.TextDigest;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.Lists;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.TextDigest;
 
 /**
  * {@code ha/groups.cfg}: the groups of nodes that were there before rules. They are edited until

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
-import org.quorate.api.TextDigest;
 import org.quorate.api.disclosure.ProbeView;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -21,6 +20,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Section;
+import org.quorate.model.tree.TextDigest;
 
 /** {@code ha/quorate-probes.cfg} as administrators read and change it, with what the probes see. */
 final class HaProbes {

@@ -10,12 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.quorate.api.ApiException;
-import org.quorate.api.TextDigest;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.EtcPveLocks;
@@ -31,6 +29,8 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.TextDigest;
+import org.quorate.model.tree.Tree;
 
 /** {@code ha/resources.cfg} as people read and change it. */
 public final class HaResources {

@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
-import org.quorate.api.TextDigest;
 import org.quorate.ha.rules.Affinity;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.Finding;
@@ -27,6 +26,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
+import org.quorate.model.tree.TextDigest;
 
 /** {@code ha/rules.cfg} as administrators read and change it. */
 final class HaRules {

@@ -14,11 +14,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.guest.config.CpuModels;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.SectionFile;
 
 /** {@code /cluster/qemu/custom-cpu-models}: CPU types that the cluster defines for its guests. */
 public final class CpuModelMethods implements MethodSet {

@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Caller;
-import org.quorate.api.FileLock;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.OtherNodes;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Request;
-import org.quorate.api.TextDigest;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.removal.RemovedObjects;
-import org.quorate.api.reserve.FileReserve;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.MappingFile;
 import org.quorate.model.config.MappingFile.Entry;
 import org.quorate.model.config.PropertyString;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.FileReserve;
+import org.quorate.model.tree.TextDigest;
+import org.quorate.model.tree.Tree;
 
 /**
  * {@code /cluster/mapping}: names that stand for a device or directory on each node, so that a

@@ -16,11 +16,11 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TextDigest;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tree.TextDigest;
 
 /** A node's name servers, hosts file, time zone, and its reboot. */
 public final class SystemMethods implements MethodSet {

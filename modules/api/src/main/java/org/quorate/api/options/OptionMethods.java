@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
-import org.quorate.api.FileLock;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
@@ -13,7 +12,8 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 
 /** {@code /cluster/options} in datacenter.cfg, and {@code /nodes/{node}/config}. */
 public final class OptionMethods implements MethodSet {

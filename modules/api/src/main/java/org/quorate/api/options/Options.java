@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
-import org.quorate.api.FileLock;
 import org.quorate.api.Parameters;
-import org.quorate.api.TextDigest;
 import org.quorate.api.Type;
 import org.quorate.api.disclosure.OptionView;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.PropertyString;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.TextDigest;
+import org.quorate.model.tree.Tree;
 
 /** Which options a file may have, and how they are shown and changed. */
 final class Options {

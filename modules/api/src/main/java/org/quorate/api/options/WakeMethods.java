@@ -17,9 +17,9 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Target;
 import org.quorate.api.Verb;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
+import org.quorate.model.tree.Tree;
 
 /** Wakes nodes that are off by the packet that their network card listens for. */
 public final class WakeMethods implements MethodSet {

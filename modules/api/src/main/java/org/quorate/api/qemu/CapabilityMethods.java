@@ -16,9 +16,9 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.host.HostCommands;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.Tree;
 
 /** {@code …/capabilities/qemu}: what this node's QEMU offers to guests. */
 public final class CapabilityMethods implements MethodSet {

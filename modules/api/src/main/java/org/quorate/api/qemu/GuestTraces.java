@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.ApiException;
-import org.quorate.api.FileLock;
 import org.quorate.api.rights.VmidClaims;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 
 /** What is left of a destroyed guest in the cluster's files, HA's aside. */
 public final class GuestTraces {
@@ -46,7 +47,7 @@ public final class GuestTraces {
     }
     try {
       pools().earlyDisks().forget(vmid);
-    } catch (IOException | ApiException resists) {
+    } catch (IOException | ApiException | Refused resists) {
       log.warn("the record of who allocated its disks was left: " + resists.getMessage());
     }
     for (String file : List.of("firewall/" + vmid + ".fw", VmidClaims.path(vmid))) {

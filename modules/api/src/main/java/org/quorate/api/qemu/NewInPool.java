@@ -7,17 +7,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
-import org.quorate.api.FileLock;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
 import org.quorate.api.rights.EarlyDisks;
 import org.quorate.api.rights.VmidClaims;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.BackupName;
 
 /** The option {@code pool}: a new guest belongs to it from the start. */
@@ -117,8 +118,8 @@ final class NewInPool {
             }
             tree.write(UserFile.PATH, file.text());
           });
-    } catch (ApiException refused) {
-      log.warn("VM " + vmid + " is in no pool: " + refused.sentence().strip());
+    } catch (ApiException | Refused refused) {
+      log.warn("VM " + vmid + " is in no pool: " + String.valueOf(refused.getMessage()).strip());
     }
   }
 }

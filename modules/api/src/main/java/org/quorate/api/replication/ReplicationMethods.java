@@ -15,7 +15,6 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -23,6 +22,7 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.SectionFile;
 
 /** {@code /cluster/replication}: the jobs of {@code replication.cfg}. */
 public final class ReplicationMethods implements MethodSet {

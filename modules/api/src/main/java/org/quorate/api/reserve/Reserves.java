@@ -8,7 +8,8 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Verb;
 import org.quorate.api.reserve.statvfs.Space;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.FileReserve;
+import org.quorate.model.tree.Tree;
 
 /** Applies {@link FileReserve} and {@link TreeReserve} to every method that changes something. */
 public final class Reserves {
@@ -50,7 +51,19 @@ public final class Reserves {
         method.parameters(),
         method.permission(),
         method.target(),
-        call -> FileReserve.answer(method.verb(), same -> answer(method, same), call));
+        call ->
+            FileReserve.<@Nullable Object>call(
+                isLimited(method, call), () -> answer(method, call)));
+  }
+
+  /** Whether the caller may use the reserve of shared files. */
+  public static boolean isAdministrator(Call call) {
+    return call.isRoot() || call.may("/access", "Permissions.Modify");
+  }
+
+  /** A deletion has no limit: it may have to add a mark. */
+  private static boolean isLimited(Method method, Call call) {
+    return method.verb() != Verb.DELETE && !isAdministrator(call);
   }
 
   private @Nullable Object answer(Method method, Call call) throws Exception {

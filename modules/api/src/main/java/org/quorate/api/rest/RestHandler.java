@@ -23,6 +23,7 @@ import org.quorate.api.Dispatcher;
 import org.quorate.api.Request;
 import org.quorate.api.Upload;
 import org.quorate.api.Verb;
+import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,7 +100,9 @@ final class RestHandler implements Handler {
     try {
       Object data = answer(request, path.method());
       Replies.ok(request, response, path.formatter(), data);
-    } catch (ApiException error) {
+    } catch (ApiException | Refused failure) {
+      ApiException error =
+          failure instanceof Refused refused ? ApiException.of(refused) : (ApiException) failure;
       if (error.getCause() != null) {
         LOG.warn(
             "{} {}: {}",

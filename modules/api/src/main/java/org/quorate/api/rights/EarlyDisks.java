@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.quorate.api.FileLock;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.VolumeId;
 
 /**

@@ -2,8 +2,8 @@ package org.quorate.api.rights;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Tree;
 
 /**
  * When a guest was created in a pool. Backups belong to a guest by its VMID, and VMIDs are reused,

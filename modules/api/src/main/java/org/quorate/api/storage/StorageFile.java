@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.quorate.api.FileLock;
 import org.quorate.api.access.removal.RemovedObjects;
 import org.quorate.api.rights.EarlyDisks;
-import org.quorate.api.sections.SectionFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
 
 /** {@code storage.cfg}, and what storages need to log in somewhere, which only root reads. */

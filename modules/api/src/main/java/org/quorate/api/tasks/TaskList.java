@@ -22,11 +22,11 @@ import org.quorate.api.ApiException;
 import org.quorate.api.OnBehalf;
 import org.quorate.api.TaskBody;
 import org.quorate.api.Tasks;
-import org.quorate.api.reserve.FileReserve;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.FileReserve;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -23,14 +23,14 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Tasks;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 
 /** Backups over the API and by jobs; a task's body runs at once. */

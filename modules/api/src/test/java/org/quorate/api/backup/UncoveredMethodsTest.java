@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
-import org.quorate.api.sections.SectionFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 
 /** A guest without a backup job is found before it is missed. */
 class UncoveredMethodsTest {

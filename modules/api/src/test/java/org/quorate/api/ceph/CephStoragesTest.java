@@ -11,15 +11,15 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.api.FileLock;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Page;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.storage.StorageFile;
 import org.quorate.ceph.Place;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 
 /**
  * Storages that come and go with a file system of the nodes' own Ceph, which answers as 16 does.

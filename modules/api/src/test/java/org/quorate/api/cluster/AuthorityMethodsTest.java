@@ -39,10 +39,10 @@ import org.quorate.api.pki.TicketKeyFiles;
 import org.quorate.api.rest.TestNode;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.Tree;
 
 /** Two nodes renew their authority over real TLS; a third was removed before, with its keys. */
 class AuthorityMethodsTest {

@@ -26,10 +26,10 @@ import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
+import org.quorate.model.tree.Tree;
 
 /** Making a cluster and letting nodes in, with the services and the file system's word faked. */
 class ClusterMembershipTest {

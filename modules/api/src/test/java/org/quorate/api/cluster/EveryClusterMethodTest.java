@@ -22,8 +22,8 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.corosync.status.Outside;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 import org.quorate.testing.Seeds;
 
 /**

@@ -34,9 +34,9 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.corosync.status.Outside;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
+import org.quorate.model.tree.Tree;
 
 /**
  * A node joins over the network: a real TLS server of the cluster, faked services on both sides.

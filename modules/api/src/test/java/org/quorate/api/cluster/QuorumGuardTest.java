@@ -26,12 +26,12 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /** No change of the votes takes quorum from the nodes that are online. */
 class QuorumGuardTest {

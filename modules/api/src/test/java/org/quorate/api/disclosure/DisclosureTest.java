@@ -48,10 +48,10 @@ import org.quorate.ceph.Place;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 
 /** Every secret contains CANARY; no answer to a limited user does. */

@@ -19,8 +19,8 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.host.HostCommands;
 import org.quorate.api.storage.StorageFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 
 /** Disks of a host whose programs answer what is written here; see {@link LoopDisksTest}. */
 class DiskMethodsTest {

@@ -36,12 +36,12 @@ import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.ha.fencing.device.DeviceQueue;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.LockStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /** Two nodes, a guest on the first, and the HA methods on their files. */
 abstract class HaStory {

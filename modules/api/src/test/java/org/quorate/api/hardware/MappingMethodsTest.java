@@ -14,10 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.guest.config.CpuModels;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 
 /** Names for devices, directories and CPU types, on a node with a few devices. */
 class MappingMethodsTest {

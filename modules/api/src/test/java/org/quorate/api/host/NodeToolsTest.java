@@ -21,7 +21,7 @@ import org.quorate.api.bulk.BatchMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.options.WakeMethods;
 import org.quorate.api.qemu.CapabilityMethods;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.Tree;
 
 /** What a node tells of itself, and how it is woken. */
 class NodeToolsTest {

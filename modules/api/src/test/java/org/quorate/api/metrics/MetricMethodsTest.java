@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.Tree;
 
 /** InfluxDB and Graphite, played on loopback, are told this node's figures. */
 class MetricMethodsTest {

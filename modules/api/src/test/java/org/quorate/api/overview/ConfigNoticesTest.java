@@ -10,8 +10,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.config.FileNotice;
+import org.quorate.model.tree.Tree;
 
 /** What an administrator is told of files that are not read as they may think. */
 class ConfigNoticesTest {

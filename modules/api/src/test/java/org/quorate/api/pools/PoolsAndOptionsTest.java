@@ -21,7 +21,7 @@ import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.options.OptionMethods;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.Tree;
 
 /** What an administrator keeps in user.cfg and datacenter.cfg beside users. */
 class PoolsAndOptionsTest {

@@ -32,11 +32,11 @@ import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Seeds;
 

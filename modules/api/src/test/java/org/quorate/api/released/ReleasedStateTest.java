@@ -24,9 +24,9 @@ import org.quorate.api.rest.TestNode;
 import org.quorate.api.rrd.files.FigureHistory;
 import org.quorate.api.rrd.files.GuestFigures;
 import org.quorate.api.rrd.files.RrdMethods;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.guest.Guests;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 

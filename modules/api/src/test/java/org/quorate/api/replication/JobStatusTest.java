@@ -14,17 +14,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ConfigStore;
 import org.quorate.guest.files.ReplicaCatalogs;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 
 /** What a job's status says and when it runs, as its guest, its disks and the clock change. */

@@ -25,9 +25,9 @@ import org.quorate.api.Verb;
 import org.quorate.api.daemon.ApiDaemon;
 import org.quorate.api.daemon.ApiSettings;
 import org.quorate.api.reserve.statvfs.Space;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.Tree;
 
 /** Only root@pam adds guest configurations to the last quarter of /etc/pve. */
 class TreeReserveTest {

@@ -56,16 +56,16 @@ import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeCertificates;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.CapabilityMethods;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.api.storage.StorageFile;
 import org.quorate.ceph.Place;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 import org.quorate.testing.Seeds;
 
 /** Whatever a caller sends, he gets an answer or a reason, and a refusal changes nothing. */

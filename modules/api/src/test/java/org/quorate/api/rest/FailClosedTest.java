@@ -20,7 +20,7 @@ import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.api.access.AccessNotices;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.Tree;
 
 /** When a login cannot be checked as configured, it is refused. */
 class FailClosedTest {

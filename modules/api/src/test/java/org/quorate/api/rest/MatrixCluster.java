@@ -30,8 +30,8 @@ import org.quorate.api.forward.HttpsNodes;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeTls;
 import org.quorate.clusterfs.client.ClusterEvent;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 
 /**
  * Two HTTPS servers with the daemon's own methods and permission rules. Handlers do nothing, so a

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.quorate.api.FileLock;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
@@ -29,11 +28,12 @@ import org.quorate.api.hardware.HostDevices;
 import org.quorate.api.hardware.MappingMethods;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.replication.ReplicationMethods;
-import org.quorate.api.sections.SectionFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 
 /** A limited account cannot fill a file that all accounts share. */
 class SharedFilesTest {

@@ -48,13 +48,13 @@ import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeTls;
 import org.quorate.api.qemu.ConsoleMethods;
 import org.quorate.api.reserve.Reserves;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.api.tasks.TaskList;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 
 /** A node's API on a free loopback port, with its files in a temporary directory. */

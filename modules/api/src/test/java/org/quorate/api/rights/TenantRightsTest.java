@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
-import org.quorate.api.FileLock;
 import org.quorate.api.MethodTable;
 import org.quorate.api.NotManaged;
 import org.quorate.api.TasksAtOnce;
@@ -41,9 +40,10 @@ import org.quorate.api.storage.StorageFile;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 
 /** Two tenants, each with a pool and a VLAN, share a storage. Real handlers, files and images. */

@@ -18,9 +18,9 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.rest.RawHttps;
 import org.quorate.api.rest.TestNode;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Seeds;
 

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.rest.RawHttps;
 import org.quorate.api.rest.TestNode;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 
 /** Downloads through the REST API, from a web server on loopback that the guard allows. */

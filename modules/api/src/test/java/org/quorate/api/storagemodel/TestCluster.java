@@ -18,9 +18,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
-import org.quorate.api.FileLock;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.model.tree.FileLock;
 
 /** Three nodes in one process: a plain directory as /etc/pve, real storages and real QEMUs. */
 final class TestCluster implements AutoCloseable {

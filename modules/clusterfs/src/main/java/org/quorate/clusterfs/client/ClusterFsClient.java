@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.ChangeAuthor;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -123,7 +124,8 @@ public final class ClusterFsClient implements ClusterDaemon {
 
   /**
    * Works in this thread, which must be a platform thread; what it changes in {@code /etc/pve} is
-   * recorded in the history as the user's doing. See {@link OnBehalf#elsewhere} for helper threads.
+   * recorded in the history as the user's doing. See {@link ChangeAuthor#inherited} for helper
+   * threads.
    */
   public void onBehalf(UserId user, Runnable work) {
     OnBehalf.run(socket, user, work);

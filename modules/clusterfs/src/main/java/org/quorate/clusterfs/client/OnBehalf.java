@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.ChangeAuthor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only platform threads: a virtual thread's file accesses come from several.
  */
-public final class OnBehalf {
+public final class OnBehalf extends ChangeAuthor {
   private static final Logger LOG = LoggerFactory.getLogger(OnBehalf.class);
 
   /** A link to {@code PID/task/TID} of whoever asks (proc(5)). */
@@ -27,8 +27,6 @@ public final class OnBehalf {
 
   /** No change is to wait long for its name. */
   private static final Duration LIMIT = Duration.ofSeconds(1);
-
-  private static final ScopedValue<OnBehalf> CURRENT = ScopedValue.newInstance();
 
   private final Path socket;
   private final UserId user;
@@ -46,17 +44,12 @@ public final class OnBehalf {
     OnBehalf behalf = new OnBehalf(socket, user);
     try (Announcement announcement = behalf.announce()) {
       LOG.trace("{} works", announcement);
-      ScopedValue.where(CURRENT, behalf).run(work);
+      behalf.runAsCurrent(work);
     }
   }
 
-  /** What another platform thread is to do for this one, on the same user's behalf. */
-  public static <T> Callable<T> elsewhere(Callable<T> work) {
-    Optional<OnBehalf> behalf = CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
-    return behalf.<Callable<T>>map(known -> () -> known.call(work)).orElse(work);
-  }
-
-  private <T> T call(Callable<T> work) throws Exception {
+  @Override
+  protected <T> T callAnnounced(Callable<T> work) throws Exception {
     try (Announcement announcement = announce()) {
       LOG.trace("{} works", announcement);
       return work.call();

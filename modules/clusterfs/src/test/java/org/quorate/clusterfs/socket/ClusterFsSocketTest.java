@@ -43,13 +43,13 @@ import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
 import org.quorate.clusterfs.client.Lines;
-import org.quorate.clusterfs.client.OnBehalf;
 import org.quorate.clusterfs.client.Watch;
 import org.quorate.clusterfs.client.WriteFigures;
 import org.quorate.clusterfs.daemon.ScriptedMachine;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.model.tree.ChangeAuthor;
 import org.quorate.testing.Patience;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
@@ -302,7 +302,7 @@ class ClusterFsSocketTest {
       Runnable work =
           () -> {
             Callable<Boolean> access =
-                OnBehalf.elsewhere(
+                ChangeAuthor.inherited(
                     () -> {
                       during.putAll(announced);
                       return true;
@@ -312,7 +312,7 @@ class ClusterFsSocketTest {
       Thread worker = Thread.ofPlatform().start(() -> client().onBehalf(user, work));
       worker.join();
       assertThat(during).as("the thread and its helper").hasSize(2).containsValue(user);
-      assertThat(helpers.submit(OnBehalf.elsewhere(announced::isEmpty)).get()).isNotNull();
+      assertThat(helpers.submit(ChangeAuthor.inherited(announced::isEmpty)).get()).isNotNull();
     }
   }
 

@@ -31,7 +31,6 @@ import org.quorate.ha.fencing.driver.Agents;
 import org.quorate.ha.fencing.driver.HostPrograms;
 import org.quorate.ha.fencing.driver.StorageAgent;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.locks.LockStore;
@@ -42,6 +41,7 @@ import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watch.ClusterStream;
 import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.service.ServiceManager;
+import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -16,7 +16,6 @@ import org.quorate.ha.fencing.driver.Fencer;
 import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.GuestProcesses;
 import org.quorate.ha.guestcalls.Guests;
@@ -32,6 +31,7 @@ import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 
 /**
  * The HA manager of one node, wired: CRM, LRM and fencer in rounds of their own, woken by what

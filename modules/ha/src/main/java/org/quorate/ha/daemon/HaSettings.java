@@ -6,8 +6,8 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.ledger.FencePolicy;
 import org.quorate.fencing.watchdog.WatchdogDevice;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.guestcalls.LocalApi;
+import org.quorate.model.tree.Tree;
 
 /**
  * Every setting of quorate-ha.

@@ -15,7 +15,6 @@ import org.quorate.ha.files.DirectMoves;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.ProfileFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.guestcalls.ApiGuests;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.guestcalls.LocalApi;
@@ -31,6 +30,7 @@ import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.readiness.network.GuestProbes;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

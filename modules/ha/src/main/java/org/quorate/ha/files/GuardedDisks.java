@@ -21,6 +21,7 @@ import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.Tree;
 
 /**
  * Which guests have all their disks where a lost node can be refused: in the nodes' own Ceph, as

@@ -29,6 +29,7 @@ import org.quorate.model.config.OptionLine;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.Tree;
 
 /**
  * The files of the HA manager. Reading a missing file gives its empty value; a broken one throws

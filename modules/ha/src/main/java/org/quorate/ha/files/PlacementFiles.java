@@ -16,6 +16,7 @@ import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.Sites;
+import org.quorate.model.tree.Tree;
 
 /** The files that decide where services go. */
 public final class PlacementFiles {

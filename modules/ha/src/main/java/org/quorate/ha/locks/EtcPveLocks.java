@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import org.quorate.clusterfs.client.ClusterDaemon;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

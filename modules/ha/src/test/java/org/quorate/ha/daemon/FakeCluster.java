@@ -30,7 +30,6 @@ import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.fencing.driver.Agents;
 import org.quorate.ha.fencing.driver.StorageAgent;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.locks.LockStore;
@@ -38,6 +37,7 @@ import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /**
  * Three nodes' HA managers over one shared directory: membership, locks, power switches and guests

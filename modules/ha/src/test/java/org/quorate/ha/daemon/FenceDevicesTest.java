@@ -32,9 +32,9 @@ import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.OperatorOff;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /** Three HA daemons and one PDU that accepts a single login: checks, fencing and power-on. */
 class FenceDevicesTest {

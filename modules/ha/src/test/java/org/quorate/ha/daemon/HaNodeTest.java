@@ -17,13 +17,13 @@ import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HeldStates;
 import org.quorate.ha.files.LedgerFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /** Three HA managers over one shared directory, from "add" to a guest's recovery. */
 class HaNodeTest {

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /** Locks of operations that ended with their host keep nobody from starting the guests. */
 class LockedGuestsTest {

@@ -23,11 +23,11 @@ import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.OperatorOff;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.lrm.ShutdownRequest.Kind;
 import org.quorate.ha.lrm.ShutdownRequest.Policy;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /** Nodes power off while the guest of node2 takes as long to shut down as the test wants. */
 class NodeShutdownTest {

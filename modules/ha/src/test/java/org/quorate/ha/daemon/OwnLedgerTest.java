@@ -18,8 +18,8 @@ import org.quorate.ha.fencing.driver.Agents;
 import org.quorate.ha.fencing.driver.NobodyFenced;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 
 class OwnLedgerTest {
   private static final NodeName SELF = new NodeName("node2");

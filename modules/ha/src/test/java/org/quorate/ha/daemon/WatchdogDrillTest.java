@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 import org.quorate.testing.Patience;
 
 /** node1 is master and empty; node2 runs the guest. */

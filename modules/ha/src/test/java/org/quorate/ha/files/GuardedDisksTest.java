@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.tree.Tree;
 
 class GuardedDisksTest {
   @TempDir Path directory;

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +24,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /** The HA files over a plain directory. */
 class HaFilesTest {
@@ -249,24 +249,6 @@ class HaFilesTest {
     write("datacenter.cfg", "max_workers: 2\nha: shutdown_policy=migrate\n");
     assertThat(files.maxWorkers()).isEqualTo(2);
     assertThat(files.shutdownPolicy().name()).isEqualTo("MIGRATE");
-  }
-
-  @Test
-  void anAccessThatHangsCostsItsLimitAndNoMore() throws Exception {
-    CountDownLatch never = new CountDownLatch(1);
-    try (TimeLimit limit = new TimeLimit(Duration.ofMillis(50))) {
-      for (int i = 0; i < 16; i++) {
-        assertThatThrownBy(() -> limit.call("x", () -> never.getCount() == 1 && wait(never)))
-            .hasMessageContaining("no end within 50 ms");
-      }
-      assertThatThrownBy(() -> limit.call("x", () -> true)).hasMessageContaining("still hang");
-      never.countDown();
-    }
-  }
-
-  private static boolean wait(CountDownLatch latch) throws InterruptedException {
-    latch.await();
-    return true;
   }
 
   private void write(String path, String text) throws IOException {

@@ -21,6 +21,7 @@ import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 

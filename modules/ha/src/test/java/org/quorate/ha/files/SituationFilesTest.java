@@ -17,6 +17,7 @@ import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.Pace;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 
 /** A copy of {@code /etc/pve} without anything live beside it: two HA guests lie on alpha. */
 class SituationFilesTest {

@@ -18,6 +18,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /** Which lines of a guest's configuration tie it to nodes. */
 class TieFilesTest {

@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.files.DirectMoves;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.local.LocalFrame;
+import org.quorate.model.tree.Tree;
 
 /** A played quorate-api on a real socket: what is called, and what is believed. */
 class ApiGuestsTest {

@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HeldStates;
-import org.quorate.ha.files.Tree;
 import org.quorate.ha.guestcalls.host.HostGuests;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
@@ -19,6 +18,7 @@ import org.quorate.ha.locks.LockStore;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Tree;
 
 /** By the host's own programs, which do nothing for a guest under HA but ask the HA manager. */
 abstract class HostGuestsContract extends GuestsContract {

@@ -21,11 +21,11 @@ import org.quorate.api.Tasks;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.sections.JobSchedule;
-import org.quorate.api.sections.SectionFile;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.Quoted;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
+import org.quorate.model.tree.SectionFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

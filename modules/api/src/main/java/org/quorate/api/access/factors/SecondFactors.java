@@ -22,10 +22,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.quorate.api.ApiException;
 import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.reserve.FileReserve;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.config.PropertyString;
+import org.quorate.model.tree.FileReserve;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -196,9 +197,9 @@ public final class SecondFactors {
       if (own.containsKey(user.toString()) && !FactorOverrides.isRecorded(files, user)) {
         new FactorOverrides(files).record(List.of(user), own, true);
       }
-    } catch (ApiException notNow) {
+    } catch (ApiException | Refused notNow) {
       LOG.warn(
-          "cannot record the removed second factors of user '{}': {}", user, notNow.sentence());
+          "cannot record the removed second factors of user '{}': {}", user, notNow.getMessage());
     }
   }
 

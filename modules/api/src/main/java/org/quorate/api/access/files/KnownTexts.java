@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterEvent;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.Tree;
 
 /**
  * Texts of files in /etc/pve, kept from one change of the tree to the next. The cluster file system

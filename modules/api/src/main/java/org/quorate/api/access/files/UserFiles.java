@@ -9,17 +9,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
-import org.quorate.api.FileLock;
 import org.quorate.api.Privileges;
 import org.quorate.api.access.users.Decision;
 import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.access.users.UserFile;
-import org.quorate.api.reserve.FileReserve;
 import org.quorate.api.rights.VmidClaims;
 import org.quorate.clusterfs.client.ClusterEvent;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.FileReserve;
+import org.quorate.model.tree.Tree;
 
 /**
  * {@code user.cfg} as it is now: what was taken away is gone at once on every node. Read when

@@ -1,8 +1,8 @@
 package org.quorate.api.access.removal;
 
-import org.quorate.api.FileLock;
 import org.quorate.api.access.users.UserFile;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 
 /** Revokes the permissions on a deleted object, so that a later one of its name inherits none. */
 public record RemovedObjects(Tree tree, FileLock lock) {

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.quorate.api.FileLock;
 import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.OperatorOff;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 
 /**
  * Removes what a node that left has in {@code /etc/pve}. Each step may be done again, so that the

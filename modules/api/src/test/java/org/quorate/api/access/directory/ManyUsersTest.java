@@ -32,9 +32,9 @@ import org.quorate.api.access.UserMethods;
 import org.quorate.api.access.factors.SecondFactors;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.access.syslog.SyslogLogins;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
+import org.quorate.model.tree.Tree;
 
 /**
  * Work on users grows linearly with their number. Allocated bytes measure the work: unlike time,

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterEvent;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.tree.Tree;
 
 /** Users' rights are read from memory only while somebody says when they change. */
 final class KnownTextsTest {

@@ -14,8 +14,8 @@ import org.quorate.fencing.ledger.LedgerMachine;
 import org.quorate.fencing.ledger.Moment;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
 
 class LedgerWriterTest {
   private static final NodeName SELF = new NodeName("node1");

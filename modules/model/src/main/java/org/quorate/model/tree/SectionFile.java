@@ -1,12 +1,8 @@
-package org.quorate.api.sections;
+package org.quorate.model.tree;
 
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.quorate.api.FileLock;
-import org.quorate.api.TextDigest;
-import org.quorate.api.reserve.FileReserve;
-import org.quorate.ha.files.Tree;
 import org.quorate.model.config.SectionConfig;
 
 /** One file of sections, changed under the cluster's lock. */

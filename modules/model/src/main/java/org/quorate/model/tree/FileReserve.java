@@ -1,13 +1,10 @@
-package org.quorate.api.reserve;
+package org.quorate.model.tree;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
-import org.quorate.api.Call;
-import org.quorate.api.Handler;
-import org.quorate.api.Verb;
-import org.quorate.ha.files.Tree;
+import org.quorate.model.Refused;
 
 /**
  * Keeps the last part of a shared file for administrators. Limits per user do not suffice: many
@@ -25,15 +22,14 @@ public final class FileReserve {
 
   private FileReserve() {}
 
-  /** Whether the caller may use the reserve of shared files. */
-  public static boolean isAdministrator(Call call) {
-    return call.isRoot() || call.may("/access", "Permissions.Modify");
-  }
-
-  /** Runs a handler under its caller's limit. A deletion has none: it may have to add a mark. */
-  static @Nullable Object answer(Verb verb, Handler handler, Call call) throws Exception {
-    return ScopedValue.where(LIMITED, verb != Verb.DELETE && !isAdministrator(call))
-        .<@Nullable Object, Exception>call(() -> handler.answer(call));
+  /**
+   * Does the work of one caller.
+   *
+   * @param limited whether the caller must stay out of the reserve
+   */
+  public static <T extends @Nullable Object> T call(boolean limited, Callable<T> work)
+      throws Exception {
+    return ScopedValue.where(LIMITED, limited).<T, Exception>call(work::call);
   }
 
   /** The work with the limit of the current call, for a task that runs in another thread. */
@@ -46,7 +42,7 @@ public final class FileReserve {
    * Writes a shared file.
    *
    * @param before its text, read under its lock
-   * @throws ApiException when a limited caller would grow the file into the reserve
+   * @throws Refused when a limited caller would grow the file into the reserve
    */
   public static void write(Tree tree, String path, String before, String after) throws IOException {
     if (isLimited() && bytes(after) > Math.max(MAX_SELF_SERVICE_KIB << 10, bytes(before))) {
@@ -74,8 +70,8 @@ public final class FileReserve {
     return LIMITED.orElse(false);
   }
 
-  private static ApiException full(String path) {
-    return ApiException.failed(
+  private static Refused full(String path) {
+    return new Refused(
         "/etc/pve/%s would exceed %d KiB, and the rest is reserved for administrators: ask one to remove unused entries"
             .formatted(path, MAX_SELF_SERVICE_KIB));
   }

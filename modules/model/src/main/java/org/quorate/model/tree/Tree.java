@@ -1,4 +1,4 @@
-package org.quorate.ha.files;
+package org.quorate.model.tree;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

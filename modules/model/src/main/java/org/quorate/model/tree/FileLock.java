@@ -1,8 +1,8 @@
-package org.quorate.api;
+package org.quorate.model.tree;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 
 /** Lets one node at a time edit a file. */
@@ -24,7 +24,7 @@ public interface FileLock {
   /**
    * As {@link #hold}, for a call.
    *
-   * @throws ApiException what the edit refused, or why the file could not be written
+   * @throws Refused what the edit refused, or why the file could not be written
    */
   default void edit(String file, Edit edit) {
     try {
@@ -34,13 +34,15 @@ public interface FileLock {
             edit.run();
             return null;
           });
-    } catch (ApiException | InvalidInput | Refused refused) {
-      throw refused;
+    } catch (UncheckedIOException failed) {
+      throw new Refused(String.valueOf(failed.getMessage()));
+    } catch (RuntimeException fromEdit) {
+      throw fromEdit;
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw ApiException.failed("interrupted");
+      throw new Refused("interrupted");
     } catch (Exception failed) {
-      throw ApiException.failed(String.valueOf(failed.getMessage()));
+      throw new Refused(String.valueOf(failed.getMessage()));
     }
   }
 }

@@ -1,7 +1,8 @@
-package org.quorate.api;
+package org.quorate.model.tree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.quorate.model.Refused;
 import org.quorate.model.config.FileDigest;
 
 /** What clients get with a file's text and give back, so that they change only what they saw. */
@@ -19,8 +20,7 @@ public final class TextDigest {
    */
   public static void require(Optional<String> seen, String text) {
     if (seen.isPresent() && !seen.get().equals(of(text))) {
-      throw ApiException.failed(
-          "detected modified configuration - file changed by other user? Try again.");
+      throw new Refused("detected modified configuration - file changed by other user? Try again.");
     }
   }
 }

@@ -1,4 +1,4 @@
-package org.quorate.ha.files;
+package org.quorate.model.tree;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +12,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.quorate.clusterfs.client.OnBehalf;
 
 /**
  * Bounds file accesses in time. One that does not end keeps its thread until the file system lets
@@ -42,7 +41,7 @@ final class TimeLimit implements AutoCloseable {
     if (!free.tryAcquire()) {
       throw new IOException(what + ": " + HANGING_MAX + " earlier accesses still hang");
     }
-    Callable<T> onBehalf = OnBehalf.elsewhere(access);
+    Callable<T> onBehalf = ChangeAuthor.inherited(access);
     CompletableFuture<T> result =
         CompletableFuture.supplyAsync(
             () -> {

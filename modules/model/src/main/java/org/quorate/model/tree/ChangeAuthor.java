@@ -1,0 +1,28 @@
+package org.quorate.model.tree;
+
+import java.util.concurrent.Callable;
+
+/**
+ * The user to whom the configuration history attributes the current thread's changes. {@link Tree}
+ * accesses files in other threads, which must announce the same author.
+ */
+public abstract class ChangeAuthor {
+  private static final ScopedValue<ChangeAuthor> CURRENT = ScopedValue.newInstance();
+
+  /** Announces this author for the calling thread while it does the work. */
+  protected abstract <T> T callAnnounced(Callable<T> work) throws Exception;
+
+  /** Runs the work with this as the current author. */
+  protected final void runAsCurrent(Runnable work) {
+    ScopedValue.where(CURRENT, this).run(work);
+  }
+
+  /** The work with the current author, if any, to be run in another platform thread. */
+  public static <T> Callable<T> inherited(Callable<T> work) {
+    if (!CURRENT.isBound()) {
+      return work;
+    }
+    ChangeAuthor author = CURRENT.get();
+    return () -> author.callAnnounced(work);
+  }
+}
