@@ -14,6 +14,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.operations.tasks.Tasks;
 
 /**
  * One call of a method whose permission and parameters have been checked. Asking for a parameter

@@ -7,6 +7,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
+import org.quorate.operations.tasks.Tasks;
 
 /** Answers requests here, or has the node answer that the path names. */
 public final class Dispatcher {

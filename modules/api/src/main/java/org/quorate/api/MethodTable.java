@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
+import org.quorate.operations.tasks.Tasks;
 
 /** All methods of all areas: finds the one that is asked for, checks, and calls it. */
 public final class MethodTable {

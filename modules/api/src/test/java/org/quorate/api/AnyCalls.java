@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
+import org.quorate.operations.tasks.TaskBody;
 
 /**
  * Calls every method of a table with right and wrong parameters and says what must not be: a

@@ -9,6 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
+import org.quorate.operations.tasks.Tasks;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 

@@ -5,6 +5,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
+import org.quorate.operations.tasks.TaskBody;
+import org.quorate.operations.tasks.Tasks;
 
 /**
  * Runs a task's body where it is started.

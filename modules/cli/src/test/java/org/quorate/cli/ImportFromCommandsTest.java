@@ -22,13 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
-import org.quorate.api.OnBehalf;
 import org.quorate.api.Page;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
 import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.QemuMethods;
-import org.quorate.api.tasks.TaskList;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
@@ -37,6 +35,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.TaskList;
+import org.quorate.operations.tasks.TaskScope;
 import org.quorate.storage.node.Storages;
 
 /** {@code import-from} through qm and the API's methods, with real tasks and a real qemu-img. */
@@ -64,8 +64,7 @@ class ImportFromCommandsTest {
     Files.write(image, content);
     settings = GuestSettings.of(NODE, pve, dir.resolve("run"));
     tasks =
-        TaskList.open(
-            NODE, dir.resolve("tasks"), InstantSource.system(), () -> {}, OnBehalf.NOBODY);
+        TaskList.open(NODE, dir.resolve("tasks"), InstantSource.system(), () -> {}, TaskScope.NONE);
     Guests guests = new Guests(settings, new Storages(cfg, NODE));
     var traces = new GuestTraces(new Tree(pve, Tree.LIMIT), (file, edit) -> edit.call());
     table =

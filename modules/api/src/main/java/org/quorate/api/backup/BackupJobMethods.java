@@ -19,11 +19,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.sections.JobSchedule;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.SectionFile;
+import org.quorate.operations.schedule.JobSchedule;
 
 /** {@code /cluster/backup}: the backup jobs of {@code jobs.cfg}. */
 public final class BackupJobMethods implements MethodSet {

@@ -6,8 +6,6 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
 import org.quorate.api.ApiException;
-import org.quorate.api.Tasks;
-import org.quorate.api.sections.JobSchedule;
 import org.quorate.guest.Guests;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -15,6 +13,9 @@ import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.SectionFile;
+import org.quorate.operations.schedule.JobSchedule;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +40,8 @@ public final class BackupJobs {
   }
 
   /** Looks after them until interrupted. */
-  public Thread watch(Tasks tasks) {
-    return JobSchedule.watch("backup-jobs", now(), seen -> look(seen, tasks));
+  public void watch(Scheduler scheduler, Tasks tasks) {
+    JobSchedule.watch(scheduler, "backup-jobs", now(), seen -> look(seen, tasks));
   }
 
   private LocalDateTime now() {

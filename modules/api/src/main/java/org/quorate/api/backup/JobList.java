@@ -6,7 +6,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.api.ApiException;
-import org.quorate.api.sections.JobSchedule;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Flag;
@@ -14,6 +13,7 @@ import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.schedule.JobSchedule;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.quorate.api.ApiException;
-import org.quorate.api.Tasks;
 import org.quorate.guest.start.BootQueue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -18,6 +17,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.operations.tasks.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,7 +125,7 @@ public final class BootStart {
         finish();
       }
       return last;
-    } catch (IOException | ApiException | InvalidInput again) {
+    } catch (IOException | ApiException | Refused | InvalidInput again) {
       LOG.debug("guests to start after the boot cannot be looked for", again);
       return false;
     }

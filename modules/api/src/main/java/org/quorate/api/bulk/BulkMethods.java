@@ -11,13 +11,13 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TaskBody;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
 
 /** Starting, suspending, moving and shutting down many of a node's guests in one task. */
 public final class BulkMethods implements MethodSet {

@@ -15,7 +15,6 @@ import java.util.Set;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
-import org.quorate.api.TaskBody;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.ceph.Daemons;
@@ -23,6 +22,7 @@ import org.quorate.ceph.FileSystems;
 import org.quorate.ceph.Kind;
 import org.quorate.ceph.Monitors;
 import org.quorate.ceph.Place;
+import org.quorate.operations.tasks.TaskBody;
 import tools.jackson.databind.JsonNode;
 
 /** Monitors, managers and metadata servers. */

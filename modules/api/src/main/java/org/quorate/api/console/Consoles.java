@@ -23,6 +23,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
@@ -76,7 +77,7 @@ public final class Consoles {
     String upid;
     try {
       upid = call.tasks().start(type, id, call.user(), log -> accompany(console, log)).toString();
-    } catch (ApiException refused) {
+    } catch (ApiException | Refused refused) {
       console.ended().complete(true);
       throw refused;
     }

@@ -138,6 +138,7 @@ import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
 import org.quorate.api.replication.ReplicationJobs;
 import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.api.reserve.FileReserve;
 import org.quorate.api.reserve.Reserves;
 import org.quorate.api.rest.RestServer;
 import org.quorate.api.rrd.files.ExportMethods;
@@ -148,7 +149,6 @@ import org.quorate.api.services.Systemctl;
 import org.quorate.api.storage.ImportMethods;
 import org.quorate.api.storage.StorageFile;
 import org.quorate.api.storage.StorageMethods;
-import org.quorate.api.tasks.TaskList;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.ceph.MonitorUpkeep;
 import org.quorate.ceph.Place;
@@ -175,6 +175,9 @@ import org.quorate.model.replication.ReplicationJob;
 import org.quorate.model.service.ServiceManager;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.TaskList;
 import org.quorate.storage.block.Programs;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
@@ -197,6 +200,8 @@ public final class ApiDaemon implements AutoCloseable {
   private static final java.util.logging.Logger HELIDON =
       java.util.logging.Logger.getLogger("io.helidon");
 
+  private final Scheduler scheduler;
+  private final Journal journal;
   private final HttpsDoor https;
   private final UserFiles users;
   private final Sessions sessions;
@@ -228,7 +233,13 @@ public final class ApiDaemon implements AutoCloseable {
             settings.taskLogs(),
             clock,
             () -> wake(publishing.get()),
-            clusterFs::onBehalf);
+            (user, body) -> FileReserve.inherited(() -> clusterFs.onBehalf(user, body)));
+    scheduler = new Scheduler(clock);
+    journal =
+        new Journal(
+            settings.state().resolve("operations"),
+            settings.run().resolve("quorate/operations"),
+            tasks::report);
     Host host = new Host(Path.of("/proc"), Path.of("/"));
     Storages storages = new Storages(settings.etcPve().resolve("storage.cfg"), settings.node());
     https = new HttpsDoor(settings, cluster);
@@ -495,6 +506,10 @@ public final class ApiDaemon implements AutoCloseable {
     publishing.set(publisher);
     localGuests.adoptWhenMounted(settings.etcPve());
     bootStart.begin(tasks);
+    journal.start(scheduler);
+    syncJobs.watch(scheduler, tasks);
+    ArmingTimer.watch(scheduler, crmCommands, () -> isFirst(cluster, settings.node()));
+    new BackupJobs(jobs, backups, guests, settings.node(), clock).watch(scheduler, tasks);
     watching =
         List.of(
             new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
@@ -506,9 +521,6 @@ public final class ApiDaemon implements AutoCloseable {
                     line -> clusterLog(clusterFs, SYSLOG_ERROR, line),
                     line -> clusterLog(clusterFs, SYSLOG_INFO, line))
                 .watch(guests.standstills(), publisher::wake),
-            syncJobs.watch(tasks),
-            ArmingTimer.watch(crmCommands, () -> isFirst(cluster, settings.node())),
-            new BackupJobs(jobs, backups, guests, settings.node(), clock).watch(tasks),
             replicationJobs.watch(),
             WitnessWatch.start(settings.etcPve(), settings.node(), clusterFs),
             metrics.start(),
@@ -693,6 +705,8 @@ public final class ApiDaemon implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    scheduler.close();
+    journal.close();
     renewal.close();
     witness.close();
     interrupted.close();

@@ -8,9 +8,9 @@ import org.quorate.api.overview.GuestStates;
 import org.quorate.api.overview.Publisher;
 import org.quorate.api.rrd.files.FigureHistory;
 import org.quorate.api.storage.StorageMethods;
-import org.quorate.api.tasks.TaskList;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.model.StorageId;
+import org.quorate.operations.tasks.TaskList;
 
 /** What this node tells the others of itself; the history of figures keeps the same readings. */
 final class NodeState {

@@ -8,9 +8,10 @@ import java.time.LocalDateTime;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.quorate.api.ApiException;
-import org.quorate.api.sections.JobSchedule;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.model.Refused;
+import org.quorate.operations.schedule.JobSchedule;
+import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,8 +55,9 @@ public final class ArmingTimer {
    *
    * @param mine whether it is this node that does it now; one suffices
    */
-  public static Thread watch(CrmCommands commands, BooleanSupplier mine) {
-    return JobSchedule.watch(
+  public static void watch(Scheduler scheduler, CrmCommands commands, BooleanSupplier mine) {
+    JobSchedule.watch(
+        scheduler,
         "arming",
         LocalDateTime.MIN,
         seen -> {

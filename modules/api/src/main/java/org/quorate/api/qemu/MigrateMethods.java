@@ -14,7 +14,6 @@ import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TaskBody;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
@@ -31,6 +30,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.VolumeId;
 
 /**

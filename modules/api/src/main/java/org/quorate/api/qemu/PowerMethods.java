@@ -11,7 +11,6 @@ import org.quorate.api.Handler;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TaskBody;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
@@ -21,6 +20,7 @@ import org.quorate.guest.StartCheck;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
 
 /**
  * A guest's power switches. For a guest that HA steers, start, stop and shutdown only tell HA what

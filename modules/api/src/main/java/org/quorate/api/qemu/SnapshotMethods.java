@@ -13,12 +13,12 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.TaskBody;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.Guests;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
 
 /** States of a guest to which it can go back. */
 final class SnapshotMethods implements MethodSet {

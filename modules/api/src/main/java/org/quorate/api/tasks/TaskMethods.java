@@ -25,6 +25,9 @@ import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Upid;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.operations.tasks.TaskEnd;
+import org.quorate.operations.tasks.TaskList;
+import org.quorate.operations.tasks.TaskRow;
 
 /** The tasks of a node: list, state, log, stop. */
 public final class TaskMethods implements MethodSet {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
-import org.quorate.api.Tasks;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.guest.GuestSettings;
@@ -31,6 +30,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.node.Storages;
 
 /** Backups over the API and by jobs; a task's body runs at once. */

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
-import org.quorate.api.TaskBody;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
@@ -45,6 +44,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.node.Storages;
 
 /** A node's guests are started after its boot and shut down before its end; with real QEMUs. */

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
-import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
 import org.quorate.guest.config.CpuModels;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.Tasks;
 
 /** Names for devices, directories and CPU types, on a node with a few devices. */
 class MappingMethodsTest {

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
-import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
 import org.quorate.api.host.network.NetworkFiles;
 import org.quorate.api.host.network.NetworkMethods;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
+import org.quorate.operations.tasks.Tasks;
 
 /** A node's files and services, on a host that is a directory and a list of what was run. */
 class NodeSettingsTest {

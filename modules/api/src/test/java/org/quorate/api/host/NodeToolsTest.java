@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
-import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
 import org.quorate.api.bulk.BatchMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.options.WakeMethods;
 import org.quorate.api.qemu.CapabilityMethods;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.Tasks;
 
 /** What a node tells of itself, and how it is woken. */
 class NodeToolsTest {

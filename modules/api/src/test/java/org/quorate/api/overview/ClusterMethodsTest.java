@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
-import org.quorate.api.Tasks;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.access.users.UserFile;
@@ -33,6 +32,7 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.Tasks;
 
 /** Three nodes, one of them lost, and what each published. */
 class ClusterMethodsTest {

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
-import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
 import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.Tasks;
 
 /** What an administrator keeps in user.cfg and datacenter.cfg beside users. */
 class PoolsAndOptionsTest {

@@ -18,7 +18,6 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Privileges;
-import org.quorate.api.Tasks;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.access.users.Decision;
@@ -26,6 +25,7 @@ import org.quorate.api.access.users.UserFile;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.Tasks;
 
 /** Which options of VM 100 somebody may change who is not root@pam. */
 class OptionRightsTest {

@@ -26,7 +26,6 @@ import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Permission;
 import org.quorate.api.Target;
-import org.quorate.api.Tasks;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
@@ -37,6 +36,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Seeds;
 

@@ -17,7 +17,6 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodTable;
 import org.quorate.api.OnBehalf;
 import org.quorate.api.Parameters;
-import org.quorate.api.Tasks;
 import org.quorate.api.access.ApiTokens;
 import org.quorate.api.access.Sessions;
 import org.quorate.api.access.TicketKeys;
@@ -32,6 +31,7 @@ import org.quorate.api.pki.NodeTls;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.Tasks;
 
 /**
  * Two HTTPS servers with the daemon's own methods and permission rules. Handlers do nothing, so a

@@ -48,13 +48,14 @@ import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeTls;
 import org.quorate.api.qemu.ConsoleMethods;
 import org.quorate.api.reserve.Reserves;
-import org.quorate.api.tasks.TaskList;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.TaskList;
+import org.quorate.operations.tasks.TaskScope;
 import org.quorate.storage.node.Storages;
 
 /** A node's API on a free loopback port, with its files in a temporary directory. */
@@ -97,7 +98,7 @@ public final class TestNode implements AutoCloseable {
     PveRealm pve = new PveRealm(users);
     sessions = new Sessions(() -> ticketKeys, users, apiTokens, InstantSource.system());
     tasks =
-        TaskList.open(name, logs.resolve(node), InstantSource.system(), () -> {}, OnBehalf.NOBODY);
+        TaskList.open(name, logs.resolve(node), InstantSource.system(), () -> {}, TaskScope.NONE);
     others = new HttpsNodes(tls, peer -> Optional.ofNullable(peers.get(peer)));
     List<MethodSet> sets = new ArrayList<>(List.of(more));
     RealmFile realmFile = new RealmFile(users);

@@ -26,13 +26,13 @@ import org.quorate.api.OnBehalf;
 import org.quorate.api.OtherNodes;
 import org.quorate.api.Page;
 import org.quorate.api.Request;
-import org.quorate.api.TaskBody;
-import org.quorate.api.Tasks;
 import org.quorate.api.replication.ManualScheduler;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
+import org.quorate.operations.tasks.TaskBody;
+import org.quorate.operations.tasks.Tasks;
 import tools.jackson.databind.json.JsonMapper;
 
 /**

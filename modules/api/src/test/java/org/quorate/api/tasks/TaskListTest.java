@@ -21,13 +21,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
-import org.quorate.api.OnBehalf;
-import org.quorate.api.TaskBody;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
+import org.quorate.operations.tasks.TaskEnd;
+import org.quorate.operations.tasks.TaskFiles;
+import org.quorate.operations.tasks.TaskLimits;
+import org.quorate.operations.tasks.TaskList;
+import org.quorate.operations.tasks.TaskRow;
+import org.quorate.operations.tasks.TaskScope;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -43,7 +48,7 @@ class TaskListTest {
 
   @BeforeEach
   void open() throws IOException {
-    tasks = TaskList.open(NODE, directory, CLOCK, () -> {}, OnBehalf.NOBODY);
+    tasks = TaskList.open(NODE, directory, CLOCK, () -> {}, TaskScope.NONE);
     table = new MethodTable(List.of(new TaskMethods(tasks)));
   }
 
@@ -132,7 +137,7 @@ class TaskListTest {
     Files.writeString(directory.resolve("0").resolve(done.toString()), "began\nTASK OK\n");
     Files.writeString(directory.resolve("active"), lost + "\n" + done + "\ndamaged li");
 
-    tasks = TaskList.open(NODE, directory, CLOCK, () -> {}, OnBehalf.NOBODY);
+    tasks = TaskList.open(NODE, directory, CLOCK, () -> {}, TaskScope.NONE);
     table = new MethodTable(List.of(new TaskMethods(tasks)));
     assertThat(status(lost).get("exitstatus")).isEqualTo("unexpected status");
     assertThat(status(done).get("exitstatus")).isEqualTo("OK");

@@ -13,11 +13,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
-import org.quorate.api.OnBehalf;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
+import org.quorate.operations.tasks.RunningTask;
+import org.quorate.operations.tasks.TaskEnd;
+import org.quorate.operations.tasks.TaskList;
+import org.quorate.operations.tasks.TaskScope;
 
 /** The tasks that free space, or move guests away, have to run when no log can be written. */
 class TasksOnFullDiskTest {
@@ -30,7 +33,7 @@ class TasksOnFullDiskTest {
 
   private TaskList open() throws IOException {
     InstantSource clock = InstantSource.fixed(Instant.ofEpochSecond(NOW));
-    return TaskList.open(NODE, directory, clock, () -> {}, OnBehalf.NOBODY);
+    return TaskList.open(NODE, directory, clock, () -> {}, TaskScope.NONE);
   }
 
   @Test

@@ -17,15 +17,16 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.Tasks;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.sections.JobSchedule;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.Quoted;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.SectionFile;
+import org.quorate.operations.schedule.JobSchedule;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -190,8 +191,8 @@ public final class SyncJobs implements MethodSet {
   }
 
   /** Runs them when their time has come, until interrupted. */
-  public Thread watch(Tasks tasks) {
-    return JobSchedule.watch("realm-sync-jobs", now(), seen -> look(seen, tasks));
+  public void watch(Scheduler scheduler, Tasks tasks) {
+    JobSchedule.watch(scheduler, "realm-sync-jobs", now(), seen -> look(seen, tasks));
   }
 
   LocalDateTime look(LocalDateTime seen, Tasks tasks) {

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
-import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
 import org.quorate.api.access.AclMethods;
 import org.quorate.api.access.FactorMethods;
@@ -35,6 +34,7 @@ import org.quorate.api.access.syslog.SyslogLogins;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.Tasks;
 
 /**
  * Work on users grows linearly with their number. Allocated bytes measure the work: unlike time,

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Page;
-import org.quorate.api.Tasks;
 import org.quorate.api.Verb;
 import org.quorate.api.host.HostCommands;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
+import org.quorate.operations.tasks.Tasks;
 
 /** A node's network is changed, tried, and taken back when it cost the node its cluster. */
 class NetworkChangesTest {

@@ -1,4 +1,4 @@
-package org.quorate.api;
+package org.quorate.operations.tasks;
 
 import org.quorate.model.Progress;
 

@@ -1,4 +1,4 @@
-package org.quorate.api.tasks;
+package org.quorate.operations.tasks;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
  * digit of its start time, {@code index} of the ended ones with {@code index.1} before it, {@code
  * active} of the running ones.
  */
-final class TaskFiles {
+public final class TaskFiles {
   /** About 2,500 tasks; two such files are kept, with the logs that they name. */
-  static final long MAX_INDEX_BYTES = 256 * 1024;
+  public static final long MAX_INDEX_BYTES = 256 * 1024;
 
   /** NAME_MAX of Linux file systems. */
   private static final int MAX_NAME_BYTES = 255;

@@ -1,10 +1,11 @@
-package org.quorate.api.sections;
+package org.quorate.operations.schedule;
 
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;
@@ -22,26 +23,16 @@ public final class JobSchedule {
   private JobSchedule() {}
 
   /**
-   * Looks after jobs until interrupted.
+   * Schedules the check for jobs that are due.
    *
-   * @param from when the first look begins
-   * @param look starts what came due since a time, and answers from when on the next look goes
+   * @param from the start of the period that the first check covers
+   * @param check starts the jobs that became due since a time, and returns the start of the next
+   *     period
    */
-  public static Thread watch(String name, LocalDateTime from, UnaryOperator<LocalDateTime> look) {
-    return Thread.ofVirtual()
-        .name(name)
-        .start(
-            () -> {
-              LocalDateTime seen = from;
-              try {
-                while (true) {
-                  Thread.sleep(EVERY);
-                  seen = look.apply(seen);
-                }
-              } catch (InterruptedException ending) {
-                Thread.currentThread().interrupt();
-              }
-            });
+  public static void watch(
+      Scheduler scheduler, String name, LocalDateTime from, UnaryOperator<LocalDateTime> check) {
+    AtomicReference<LocalDateTime> seen = new AtomicReference<>(from);
+    scheduler.after(name, EVERY, EVERY, () -> seen.set(check.apply(seen.get())));
   }
 
   /** Whether a job runs at all; one whose {@code enabled} cannot be read does not. */

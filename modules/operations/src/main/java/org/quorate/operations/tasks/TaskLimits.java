@@ -1,8 +1,8 @@
-package org.quorate.api.tasks;
+package org.quorate.operations.tasks;
 
 import java.util.Collection;
-import org.quorate.api.ApiException;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 
@@ -10,9 +10,9 @@ import org.quorate.model.UserId;
  * How many tasks may run on a node. root@pam, as whom HA, jobs and commands work, has a quota of
  * its own that nobody else can use up, not even its API tokens.
  */
-final class TaskLimits {
+public final class TaskLimits {
   /** Far above sane use; a client in a loop is told to wait instead of exhausting the host. */
-  static final int MAX_OF_ROOT = 200;
+  public static final int MAX_OF_ROOT = 200;
 
   /**
    * With the user's tokens. Above the 64 workers of a bulk action and Terraform's default of 10.
@@ -27,7 +27,7 @@ final class TaskLimits {
   /**
    * Refuses one more task of {@code caller} when a limit is reached.
    *
-   * @throws ApiException naming the limit
+   * @throws Refused naming the limit
    */
   static void requireRoom(NodeName node, Collection<Upid> running, UserId caller) {
     String root = UserId.ROOT.toString();
@@ -45,7 +45,7 @@ final class TaskLimits {
 
   private static void require(NodeName node, long running, int limit, String whose) {
     if (running >= limit) {
-      throw ApiException.failed(
+      throw new Refused(
           "%d tasks of %s are running on %s, which is the limit: wait until some have ended"
               .formatted(limit, whose, node));
     }

@@ -1,4 +1,4 @@
-package org.quorate.api.tasks;
+package org.quorate.operations.tasks;
 
 import java.util.List;
 import java.util.Optional;

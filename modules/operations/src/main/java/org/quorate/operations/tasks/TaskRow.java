@@ -1,4 +1,4 @@
-package org.quorate.api.tasks;
+package org.quorate.operations.tasks;
 
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
@@ -20,7 +20,7 @@ public record TaskRow(Upid upid, Optional<Long> endTime, Optional<String> status
   }
 
   /** Reads a line; empty when it is damaged, as after a power cut in the middle of a write. */
-  static Optional<TaskRow> parse(String line) {
+  public static Optional<TaskRow> parse(String line) {
     String[] parts = line.split(" ", 3);
     try {
       Upid upid = Upid.parse(parts[0]);
@@ -33,7 +33,7 @@ public record TaskRow(Upid upid, Optional<Long> endTime, Optional<String> status
     }
   }
 
-  String line() {
+  public String line() {
     return endTime.isEmpty()
         ? upid.toString()
         : String.format("%s %08X %s", upid, endTime.get(), status.orElse(TaskEnd.UNEXPECTED));

@@ -1,16 +1,15 @@
-package org.quorate.api.tasks;
+package org.quorate.operations.tasks;
 
 import java.io.IOException;
 import java.io.Writer;
 import java.time.Duration;
-import org.quorate.api.TaskBody;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One task while it runs: carries out the body and keeps the log. */
-final class RunningTask implements Progress {
+public final class RunningTask implements Progress {
   private static final Logger LOG = LoggerFactory.getLogger(RunningTask.class);
 
   /** A runaway body must not fill the disk. */
@@ -31,7 +30,7 @@ final class RunningTask implements Progress {
   /** Set when the log cannot be written; the task goes on, and its lines go to the journal. */
   private boolean logFailed;
 
-  RunningTask(Upid upid, Writer log) {
+  public RunningTask(Upid upid, Writer log) {
     this.upid = upid;
     this.log = log;
   }
@@ -41,7 +40,7 @@ final class RunningTask implements Progress {
   }
 
   /** Runs the body to its end and writes the log's last line. */
-  TaskEnd run(TaskBody body) {
+  public TaskEnd run(TaskBody body) {
     TaskEnd end = carryOut(body);
     try (log) {
       log.write(end.lastLine() + "\n");

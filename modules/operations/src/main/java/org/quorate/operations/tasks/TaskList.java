@@ -1,4 +1,4 @@
-package org.quorate.api.tasks;
+package org.quorate.operations.tasks;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,9 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.quorate.api.ApiException;
 import org.quorate.api.OnBehalf;
-import org.quorate.api.TaskBody;
-import org.quorate.api.Tasks;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -52,7 +51,7 @@ public final class TaskList implements Tasks {
   private final InstantSource clock;
   private final TaskFiles files;
   private final Runnable changed;
-  private final OnBehalf onBehalf;
+  private final TaskScope scope;
   private final AtomicLong counter = new AtomicLong();
   private final Map<Upid, Entry> running = new ConcurrentHashMap<>();
 
@@ -63,12 +62,12 @@ public final class TaskList implements Tasks {
   private final Map<Upid, String> unlogged = Collections.synchronizedMap(new LinkedHashMap<>());
 
   private TaskList(
-      NodeName node, InstantSource clock, TaskFiles files, Runnable changed, OnBehalf onBehalf) {
+      NodeName node, InstantSource clock, TaskFiles files, Runnable changed, TaskScope scope) {
     this.node = node;
     this.clock = clock;
     this.files = files;
     this.changed = changed;
-    this.onBehalf = onBehalf;
+    this.scope = scope;
   }
 
   /**
@@ -77,9 +76,9 @@ public final class TaskList implements Tasks {
    * @param changed called after each start and end, quickly and on any thread
    */
   public static TaskList open(
-      NodeName node, Path directory, InstantSource clock, Runnable changed, OnBehalf onBehalf)
+      NodeName node, Path directory, InstantSource clock, Runnable changed, TaskScope scope)
       throws IOException {
-    TaskList list = new TaskList(node, clock, new TaskFiles(directory), changed, onBehalf);
+    TaskList list = new TaskList(node, clock, new TaskFiles(directory), changed, scope);
     list.files.restrictAccess();
     list.closeLeftOver();
     return list;
@@ -104,7 +103,7 @@ public final class TaskList implements Tasks {
           Thread.ofPlatform()
               .daemon()
               .name(upid.toString())
-              .unstarted(FileReserve.inherited(() -> onBehalf.run(user, () -> run(task, body))));
+              .unstarted(scope.around(user, () -> CurrentTask.run(upid, () -> run(task, body))));
       running.put(upid, new Entry(task, thread));
       saveActive();
       thread.start();
@@ -124,6 +123,13 @@ public final class TaskList implements Tasks {
   /** Tells the interrupted tasks of some types what was found, or undone. */
   public void found(Set<String> types, String what) {
     tell(task -> types.contains(task.type()), what);
+  }
+
+  /** Adds a line to the log of a task that was interrupted; the log of any other task is kept. */
+  public void report(Upid task, String line) {
+    if (!isRunning(task) && exitStatus(task).filter(TaskEnd.UNEXPECTED::equals).isPresent()) {
+      addLine(task, line);
+    }
   }
 
   private void tell(Predicate<Upid> which, String line) {
@@ -159,7 +165,7 @@ public final class TaskList implements Tasks {
    *
    * @param seen how many lines are known
    */
-  void awaitNews(Upid upid, int seen, Duration limit) throws InterruptedException {
+  public void awaitNews(Upid upid, int seen, Duration limit) throws InterruptedException {
     Entry entry = running.get(upid);
     if (entry != null) {
       entry.task().awaitNews(seen, limit);
@@ -188,7 +194,7 @@ public final class TaskList implements Tasks {
   }
 
   /** Whether the task has ended, and its log lacks lines or does not exist. */
-  boolean hasIncompleteLog(Upid upid) {
+  public boolean hasIncompleteLog(Upid upid) {
     return unlogged.containsKey(upid);
   }
 
@@ -211,7 +217,7 @@ public final class TaskList implements Tasks {
     try {
       return files.readIndex();
     } catch (IOException e) {
-      throw ApiException.failed("the task index cannot be read: " + e.getMessage());
+      throw new Refused("the task index cannot be read: " + e.getMessage(), e);
     }
   }
 

@@ -1,0 +1,158 @@
+package org.quorate.operations.journal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.Upid;
+import org.quorate.operations.journal.PendingOperation.State;
+import org.quorate.operations.schedule.Scheduler;
+
+/**
+ * The records of a node's long operations. An operation writes its record before its first change
+ * and removes it after its last; the {@link Recovery} of its kind handles a record that remains.
+ * See docs/design/0016-operation-journal.md.
+ *
+ * <p>Every write is on disk when it returns, even if the thread is interrupted.
+ */
+public final class Journal implements AutoCloseable {
+  /** How often the recovery loop checks for records that are due. */
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  private final RecordFiles files;
+  private final Claims claims = new Claims();
+  private final RecoveryLoop loop;
+
+  /**
+   * @param persistent the directory of the records that outlive a reboot
+   * @param untilReboot the directory of the others, below {@code /run}
+   * @param taskLogs adds a line to the log of an interrupted task
+   */
+  public Journal(Path persistent, Path untilReboot, BiConsumer<Upid, String> taskLogs) {
+    this.files = new RecordFiles(persistent, untilReboot);
+    this.loop = new RecoveryLoop(files, claims, taskLogs);
+  }
+
+  /** A journal in two subdirectories of {@code directory} that reports to no task. */
+  public static Journal in(Path directory) {
+    return new Journal(
+        directory.resolve("operations"), directory.resolve("run-operations"), (task, line) -> {});
+  }
+
+  /** Sets the recovery of a kind. The loop may call it from now on. */
+  public void register(OperationKind kind, Recovery recovery) {
+    loop.register(kind, recovery);
+  }
+
+  /** The registered kinds, sorted by name. */
+  public List<OperationKind> kinds() {
+    return loop.kinds();
+  }
+
+  /** Starts the recovery loop. */
+  public void start(Scheduler scheduler) {
+    loop.wokenBy(scheduler.every("operation-recovery", TICK, loop::startDue));
+  }
+
+  /** Makes one attempt, in this thread, for each record of a kind that nobody works on. */
+  public void recoverNow(OperationKind kind) throws IOException, InterruptedException {
+    loop.recoverNow(kind);
+  }
+
+  /**
+   * Writes the first record of an operation and keeps the recovery away from it.
+   *
+   * @throws Refused if an operation with this kind and subject is running or awaits recovery
+   */
+  public RunningOperation begin(Operation operation) throws IOException {
+    String id = operation.id();
+    if (!claims.claim(id, State.RUNNING)) {
+      throw unfinished(operation);
+    }
+    boolean written = false;
+    try {
+      if (find(operation.kind(), operation.subject()).isPresent()) {
+        throw unfinished(operation);
+      }
+      write(operation);
+      written = true;
+    } finally {
+      if (!written) {
+        claims.release(id);
+      }
+    }
+    return new RunningOperation(
+        this,
+        operation,
+        () -> {
+          claims.release(id);
+          loop.wake();
+        });
+  }
+
+  private static Refused unfinished(Operation operation) {
+    return new Refused(
+        "an earlier operation %s has not finished: check its state with 'quorate operations'"
+            .formatted(operation.id()));
+  }
+
+  /**
+   * Creates or replaces a record. Without {@link #begin}, the recovery can be called at any time
+   * and must itself detect, usually by a lock, that the operation is still running.
+   */
+  public void write(Operation operation) throws IOException {
+    claims.change(operation.id(), () -> files.write(operation));
+  }
+
+  /** Removes a record if it exists. */
+  public void remove(OperationKind kind, String subject) throws IOException {
+    claims.change(kind.of(subject).id(), () -> files.remove(kind, subject));
+  }
+
+  public Optional<Operation> find(OperationKind kind, String subject) throws IOException {
+    return files.read(kind, subject);
+  }
+
+  /** The records of a kind, sorted by subject. */
+  public List<Operation> list(OperationKind kind) throws IOException {
+    return files.list(kind);
+  }
+
+  /**
+   * Replaces the marker file of an earlier release by a record. Call it before anything uses the
+   * kind; an import that a crash interrupts is then simply repeated.
+   */
+  public void importMarker(Path marker, Operation operation) throws IOException {
+    write(operation);
+    RecordFiles.delete(marker);
+  }
+
+  /** Writes to the daemon's log and, if the operation's task was interrupted, to its log. */
+  public Progress log(Operation operation) {
+    return loop.log(operation);
+  }
+
+  /** The records of all registered kinds. */
+  public List<PendingOperation> pending() throws IOException {
+    List<PendingOperation> pending = new ArrayList<>();
+    for (OperationKind kind : kinds()) {
+      for (Operation operation : files.list(kind)) {
+        pending.add(
+            new PendingOperation(
+                operation, claims.state(operation.id()), loop.lastError(operation)));
+      }
+    }
+    return pending;
+  }
+
+  /** Stops the loop and interrupts the recoveries in progress. The records stay. */
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

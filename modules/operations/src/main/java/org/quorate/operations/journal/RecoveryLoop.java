@@ -1,0 +1,198 @@
+package org.quorate.operations.journal;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.Upid;
+import org.quorate.operations.journal.PendingOperation.State;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.schedule.Job;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls the recovery of each record that nobody works on, each in its own thread. */
+final class RecoveryLoop {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryLoop.class);
+
+  private record Registration(OperationKind kind, Recovery recovery) {}
+
+  /** The last attempt to recover a record. */
+  private record Attempt(long endNanos, Optional<String> error) {}
+
+  private final RecordFiles files;
+  private final Claims claims;
+  private final BiConsumer<Upid, String> taskLogs;
+  private final Map<String, Registration> registrations = new ConcurrentSkipListMap<>();
+
+  /** By record ID; an entry is dropped when its record is gone. */
+  private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
+
+  /** The threads of the attempts in progress. */
+  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+
+  /** The job that calls {@link #startDue}; null until the journal is started. */
+  private volatile @Nullable Job job;
+
+  /** Set once: no further attempt starts. */
+  private volatile boolean closed;
+
+  RecoveryLoop(RecordFiles files, Claims claims, BiConsumer<Upid, String> taskLogs) {
+    this.files = files;
+    this.claims = claims;
+    this.taskLogs = taskLogs;
+  }
+
+  void register(OperationKind kind, Recovery recovery) {
+    if (registrations.putIfAbsent(kind.name(), new Registration(kind, recovery)) != null) {
+      throw new IllegalArgumentException("operation kind " + kind.name() + " has a recovery");
+    }
+    wake();
+  }
+
+  List<OperationKind> kinds() {
+    return registrations.values().stream().map(Registration::kind).toList();
+  }
+
+  void wokenBy(Job scheduled) {
+    job = scheduled;
+  }
+
+  void wake() {
+    Job scheduled = job;
+    if (scheduled != null) {
+      scheduled.wake();
+    }
+  }
+
+  /** Starts the attempts that are due and does not wait for them. */
+  void startDue() throws IOException {
+    Set<String> existing = new HashSet<>();
+    IOException unreadable = null;
+    for (Registration registration : registrations.values()) {
+      try {
+        for (Operation operation : files.list(registration.kind())) {
+          existing.add(operation.id());
+          if (!closed && isDue(operation) && claims.claim(operation.id(), State.RECOVERING)) {
+            start(operation, registration.recovery());
+          }
+        }
+      } catch (IOException failure) {
+        unreadable = failure;
+      }
+    }
+    if (unreadable != null) {
+      throw unreadable;
+    }
+    attempts.keySet().retainAll(existing);
+  }
+
+  private boolean isDue(Operation operation) {
+    Attempt last = attempts.get(operation.id());
+    return last == null
+        || System.nanoTime() - last.endNanos() >= operation.kind().retryInterval().toNanos();
+  }
+
+  private void start(Operation operation, Recovery recovery) {
+    Runnable attempt =
+        () -> {
+          try {
+            attempt(operation, recovery);
+          } catch (InterruptedException stopped) {
+            LOG.debug("the recovery of {} was stopped", operation.id());
+          } finally {
+            threads.remove(Thread.currentThread());
+          }
+        };
+    // A call into a hung storage would occupy the carrier of a virtual thread.
+    Thread thread =
+        Thread.ofPlatform().daemon().name("recover-" + operation.id()).unstarted(attempt);
+    threads.add(thread);
+    thread.start();
+  }
+
+  void recoverNow(OperationKind kind) throws IOException, InterruptedException {
+    Registration registration = registrations.get(kind.name());
+    if (registration == null) {
+      throw new IllegalArgumentException("operation kind " + kind.name() + " has no recovery");
+    }
+    for (Operation operation : files.list(kind)) {
+      if (claims.claim(operation.id(), State.RECOVERING)) {
+        attempt(operation, registration.recovery());
+      }
+    }
+  }
+
+  /** Makes one attempt for a claimed record and releases the claim. */
+  private void attempt(Operation listed, Recovery recovery) throws InterruptedException {
+    String id = listed.id();
+    try {
+      // The operation may have advanced or finished between the listing and the claim.
+      Optional<Operation> current = files.read(listed.kind(), listed.subject());
+      if (current.isPresent()
+          && recovery.recover(current.get(), log(current.get())) == Outcome.RETRY) {
+        attempts.put(id, new Attempt(System.nanoTime(), Optional.empty()));
+        return;
+      }
+      claims.changeIfUnchanged(id, () -> files.remove(listed.kind(), listed.subject()));
+      attempts.remove(id);
+    } catch (IOException | RuntimeException failure) {
+      failed(listed, failure);
+    } finally {
+      claims.release(id);
+    }
+  }
+
+  private void failed(Operation operation, Exception failure) {
+    Optional<String> error =
+        Optional.of(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+    if (!closed && !error.equals(lastError(operation))) {
+      log(operation).warn("recovery failed and will be retried: " + error.get());
+      if (!(failure instanceof IOException
+          || failure instanceof Refused
+          || failure instanceof InvalidInput)) {
+        LOG.error("unexpected failure in the recovery of {}", operation.id(), failure);
+      }
+    }
+    attempts.put(operation.id(), new Attempt(System.nanoTime(), error));
+  }
+
+  Optional<String> lastError(Operation operation) {
+    return Optional.ofNullable(attempts.get(operation.id())).flatMap(Attempt::error);
+  }
+
+  Progress log(Operation operation) {
+    return new Progress() {
+      @Override
+      public void line(String text) {
+        LOG.info("{}: {}", operation.id(), text);
+        operation.task().ifPresent(task -> taskLogs.accept(task, text));
+      }
+
+      @Override
+      public void warn(String text) {
+        LOG.warn("{}: {}", operation.id(), text);
+        operation.task().ifPresent(task -> taskLogs.accept(task, text));
+      }
+    };
+  }
+
+  void close() {
+    closed = true;
+    Job scheduled = job;
+    if (scheduled != null) {
+      scheduled.close();
+    }
+    threads.forEach(Thread::interrupt);
+  }
+}

@@ -1,0 +1,88 @@
+package org.quorate.operations.schedule;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Runs the periodic jobs of a daemon. Each job has its own thread, so a job that hangs or fails
+ * delays no other.
+ */
+public final class Scheduler implements AutoCloseable {
+  /** One run of a job. An exception is logged and recorded, and the job runs again. */
+  @FunctionalInterface
+  public interface Work {
+    void run() throws Exception;
+  }
+
+  /** One run of a job that chooses the time of its next run. */
+  @FunctionalInterface
+  public interface PacedWork {
+    /** Returns the delay before the next run. */
+    Duration run() throws Exception;
+  }
+
+  private final InstantSource clock;
+
+  /** The jobs that have not ended, by name. A job removes itself when it is closed. */
+  private final Map<String, Job> jobs = new ConcurrentSkipListMap<>();
+
+  /** Set once; guarded by {@code this}. */
+  private boolean closed;
+
+  /**
+   * @param clock only for the times in {@link JobStatus}; intervals use the monotonic clock
+   */
+  public Scheduler(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  /** Runs the work now, and again {@code interval} after the end of each run. */
+  public Job every(String name, Duration interval, Work work) {
+    return after(name, Duration.ZERO, interval, work);
+  }
+
+  /** As {@link #every}, with the first run after {@code delay}. */
+  public Job after(String name, Duration delay, Duration interval, Work work) {
+    return paced(
+        name,
+        delay,
+        interval,
+        () -> {
+          work.run();
+          return interval;
+        });
+  }
+
+  /**
+   * Runs the work after {@code delay}, and again after the delay that each run returns.
+   *
+   * @param interval the usual delay, which also applies after a failed run
+   * @throws IllegalArgumentException if a job has this name already
+   */
+  public synchronized Job paced(String name, Duration delay, Duration interval, PacedWork work) {
+    Job job = new Job(name, delay, interval, work, clock, ended -> jobs.remove(name, ended));
+    if (closed) {
+      return job;
+    }
+    if (jobs.putIfAbsent(name, job) != null) {
+      throw new IllegalArgumentException("job '" + name + "' is already scheduled");
+    }
+    job.start();
+    return job;
+  }
+
+  /** The state of all jobs, sorted by name. */
+  public List<JobStatus> status() {
+    return jobs.values().stream().map(Job::status).toList();
+  }
+
+  /** Interrupts all jobs and does not wait for them. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    jobs.values().forEach(Job::close);
+  }
+}
