@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** Ceph's programs on this node, from the system's own packages. */
 public final class Software {

@@ -16,7 +16,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 import tools.jackson.databind.JsonNode;
 
 /**

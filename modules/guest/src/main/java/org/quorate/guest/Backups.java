@@ -30,6 +30,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.Volume;
@@ -39,8 +41,6 @@ import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.Receiving;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.VolumeChains;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

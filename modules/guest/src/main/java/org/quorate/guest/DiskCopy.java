@@ -17,6 +17,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.QcowHeader;
@@ -27,7 +28,6 @@ import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Kind;
-import org.quorate.storage.process.Whole;
 
 /** Copies a volume that nobody writes to into a new one, by qemu-img; what is empty stays thin. */
 final class DiskCopy {

@@ -19,12 +19,12 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.VolumeChains;
-import org.quorate.storage.process.Whole;
 
 /**
  * A disk that moves to another volume while its guest runs: carries out {@link Switchover}. QEMU

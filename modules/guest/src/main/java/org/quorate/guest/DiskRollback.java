@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.List;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.process.Whole;
 
 /**
  * One attempt to roll all disks of a stopped guest back. Each disk that can keep one gets a safety

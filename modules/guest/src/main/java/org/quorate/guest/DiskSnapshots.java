@@ -16,13 +16,13 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Kind;
 import org.quorate.storage.node.VolumeChains.Operation;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
 import tools.jackson.databind.JsonNode;
 
 /** The snapshots of a guest's disks: of all, or of none. */

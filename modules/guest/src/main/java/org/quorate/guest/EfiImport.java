@@ -12,10 +12,10 @@ import org.quorate.guest.qemu.EfiVariables;
 import org.quorate.guest.qemu.UefiFirmware;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.image.ForeignImage;
-import org.quorate.storage.process.Program;
 
 /** Converts the EFI variables of a 2 MB flash that are imported with {@code efitype=4m}. */
 record EfiImport(Workplace at) {

@@ -13,7 +13,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.io.DurableFile;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

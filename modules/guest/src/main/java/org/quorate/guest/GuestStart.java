@@ -31,9 +31,9 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
 
 /** Starts one guest. Everything that can be wrong is looked for before anything is changed. */
 final class GuestStart {

@@ -32,12 +32,12 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.local.LocalSocket;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
 
 /**
  * Guests whose memory lies on a volume while they do not run. QEMU's stream goes through a socket:

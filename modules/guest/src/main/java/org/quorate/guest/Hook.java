@@ -11,9 +11,9 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.process.Program;
 
 /**
  * The administrator's script of the option {@code hookscript}, run with the guest's number and the

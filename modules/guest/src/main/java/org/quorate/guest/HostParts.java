@@ -22,7 +22,7 @@ import org.quorate.guest.qemu.SharedDirectory;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** What the host does for a guest beside running its QEMU. */
 final class HostParts {

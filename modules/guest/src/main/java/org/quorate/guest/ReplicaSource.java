@@ -36,12 +36,12 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Whole;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeChains;
-import org.quorate.storage.process.Whole;
 
 /**
  * One round of a guest's replication, its source: carries out what {@link Round} decides. The

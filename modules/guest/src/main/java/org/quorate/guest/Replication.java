@@ -21,9 +21,9 @@ import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Whole;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaCatalog;
-import org.quorate.storage.process.Whole;
 
 /** Guests' disks that are copied to other nodes again and again, and those that come from there. */
 public final class Replication {

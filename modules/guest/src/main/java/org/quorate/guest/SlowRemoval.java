@@ -3,9 +3,9 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.process.Whole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -19,10 +19,10 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.model.process.Whole;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeChains.Operation;
-import org.quorate.storage.process.Whole;
 
 /**
  * States of a guest's disks and configuration to which it can go back. While one is made or

@@ -26,8 +26,8 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.process.Program;
 import org.quorate.testing.Suite;
 
 /** Guests that are saved and come back, with what was on their disks. */

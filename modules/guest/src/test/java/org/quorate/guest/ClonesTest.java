@@ -23,8 +23,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
-import org.quorate.storage.process.Program;
 
 /** Guests made from stopped ones, with real disks. */
 class ClonesTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 import org.quorate.testing.Checkout;
 import org.quorate.testing.Suite;
 

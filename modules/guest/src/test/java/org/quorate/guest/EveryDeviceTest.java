@@ -20,9 +20,9 @@ import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
-import org.quorate.storage.process.Program;
 import org.quorate.testing.Suite;
 
 /** QEMU builds a machine that has every device at once: no two of them share a slot. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 import org.quorate.testing.Suite;
 
 /** A guest that was frozen for a copy is thawed, whatever goes wrong. */

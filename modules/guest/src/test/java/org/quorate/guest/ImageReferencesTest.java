@@ -22,10 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
-import org.quorate.storage.process.Program;
 
 /** Which files a guest's QEMU and QEMU's tools open, whatever the images' headers say. */
 class ImageReferencesTest {

@@ -27,10 +27,10 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.directory.Receiving;
-import org.quorate.storage.process.Program;
 
 /** New disks with {@code import-from}, and images that try to reach other files. */
 class ImportFromTest {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** Debian's tgt with one disk, in a network of its own that only this machine reaches. */
 final class IscsiServer implements AutoCloseable {

@@ -22,9 +22,9 @@ import org.quorate.guest.replication.Basis;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.process.Program;
 import org.quorate.testing.Suite;
 
 /**

@@ -21,7 +21,7 @@ import org.quorate.guest.migration.Terms;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
 
 /** Running guests that move with the disks that only their node has. */

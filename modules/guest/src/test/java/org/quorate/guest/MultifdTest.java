@@ -20,7 +20,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.quorate.model.NodeName;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /**
  * An authority and the certificates of two nodes. Keys take seconds to make, so all tests get the

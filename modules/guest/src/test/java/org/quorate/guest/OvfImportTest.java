@@ -19,7 +19,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** Guests made from OVF descriptors, with real images. */
 class OvfImportTest {

@@ -18,7 +18,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.model.Progress;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 import org.quorate.testing.Suite;
 
 /** A guest that changes its memory faster than it is sent goes over first, and the rest follows. */

@@ -37,9 +37,9 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
-import org.quorate.storage.process.Program;
 import org.quorate.testing.SharedData;
 import org.quorate.testing.Suite;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.quorate.guest.migration.Terms;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** A stopped guest with a replication job to node2, and what the cluster says of its replicas. */
 abstract class ReplicaScenario extends ReplicatedGuest {

@@ -14,7 +14,7 @@ import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.NodeName;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** A guest whose disks are written to, copied to the other node, and read there. */
 abstract class ReplicatedGuest extends TwoNodes {

@@ -26,10 +26,10 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.process.Program;
 import org.quorate.testing.Suite;
 
 /** Disks of guests in a real QEMU, in which only the firmware runs. */

@@ -29,8 +29,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.process.Program;
 import org.quorate.testing.Suite;
 
 /** Guests in a real QEMU: only the firmware runs, which is enough to be a process with disks. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** How a real QEMU is asked to shut down. The real qemu-ga would power the test machine off. */
 class ShutdownRequestTest {

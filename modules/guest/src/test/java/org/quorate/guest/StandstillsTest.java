@@ -23,7 +23,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
 
 /**

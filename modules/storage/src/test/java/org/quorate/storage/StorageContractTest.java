@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.block.BlockStorage;
 import org.quorate.storage.block.Programs;
 import org.quorate.storage.block.RealCeph;
@@ -26,7 +27,6 @@ import org.quorate.storage.block.TestedDevices;
 import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryStorage;
 import org.quorate.storage.mount.Mounts;
-import org.quorate.storage.process.Program;
 import org.quorate.testing.Patience;
 
 /**

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.kernel.SystemCalls;
-import org.quorate.storage.process.OomScore;
+import org.quorate.model.process.OomScore;
 
 /** A shell of this node in a terminal of its own (pty(7)), opened for one client. */
 final class ShellTerminal implements ConsoleEnd {

@@ -2,9 +2,7 @@ package org.quorate.api.history;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
@@ -13,6 +11,7 @@ import org.quorate.api.ApiException;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /** Takes a file back to what it was, as a change like any other: it can be taken back too. */
@@ -58,7 +57,7 @@ final class Restoring {
         return "Nothing to do: " + state + " is what it is now.";
       }
       List<HistoryEntry> before = clusterFs.history(path, 1);
-      write(etcPve.resolve(path), content);
+      DurableFile.writeReplicated(etcPve.resolve(path), content);
       clusterFs.log(SYSLOG_NOTICE, user, "quorate", "restored " + state);
       return "Restored "
           + state
@@ -87,17 +86,6 @@ final class Restoring {
       return Arrays.equals(ReadLimit.DEFAULT.readBytes(etcPve.resolve(path)), content);
     } catch (IOException notThere) {
       return false;
-    }
-  }
-
-  private static void write(Path file, byte[] content) throws IOException {
-    Path beside = file.resolveSibling(file.getFileName() + ".tmp." + ProcessHandle.current().pid());
-    try {
-      Files.write(beside, content);
-      Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException failed) {
-      Files.deleteIfExists(beside);
-      throw failed;
     }
   }
 }

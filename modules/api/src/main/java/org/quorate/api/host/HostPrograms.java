@@ -3,7 +3,7 @@ package org.quorate.api.host;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** The real ones. */
 public final class HostPrograms implements HostCommands {

@@ -14,7 +14,7 @@ import java.security.spec.RSAPublicKeySpec;
 import java.time.Duration;
 import java.util.List;
 import org.quorate.model.InvalidInput;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** Makes RSA keys, the one kind that every client and Proxmox VE's tickets take; compares any. */
 final class KeyPairs {

@@ -1,17 +1,13 @@
 package org.quorate.api.pki;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
+import org.quorate.model.io.DurableFile;
 
 /** Writes a file of /etc/pve whole or not at all; /etc/pve sets owners and modes itself. */
 final class SharedFile {
@@ -39,19 +35,7 @@ final class SharedFile {
   private static void write(
       Path file, String text, Set<PosixFilePermission> mode, List<Path> written)
       throws IOException {
-    Path beside = file.resolveSibling(file.getFileName() + ".tmp." + ProcessHandle.current().pid());
-    Files.deleteIfExists(beside);
-    try (FileChannel out =
-        FileChannel.open(
-            beside,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(mode))) {
-      ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-      while (bytes.hasRemaining()) {
-        out.write(bytes);
-      }
-    }
-    Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    DurableFile.writeReplicated(file, text.getBytes(StandardCharsets.UTF_8), mode);
     written.add(file);
   }
 }

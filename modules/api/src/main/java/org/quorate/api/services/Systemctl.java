@@ -1,17 +1,14 @@
 package org.quorate.api.services;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import org.quorate.model.process.Program;
 
 /** Units by {@code systemctl} (systemctl(1)). */
 public final class Systemctl implements Services {
   /** systemd's own default time-out for stopping a unit is 90 s. */
   private static final Duration LIMIT = Duration.ofSeconds(100);
-
-  private static final int OUTPUT_MAX = 4096;
 
   @Override
   public void start(String unit) throws IOException, InterruptedException {
@@ -29,18 +26,16 @@ public final class Systemctl implements Services {
   }
 
   private static void run(String verb, String unit) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(List.of("systemctl", verb, unit)).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-      process.destroyForcibly();
+    Program.Result result;
+    try {
+      result = Program.of(List.of("systemctl", verb, unit)).mergeErrors().run(LIMIT);
+    } catch (Program.TimedOut hung) {
       throw new IOException(
-          "'systemctl " + verb + " " + unit + "' did not end within " + LIMIT.toSeconds() + " s");
+          "'systemctl " + verb + " " + unit + "' did not end within " + LIMIT.toSeconds() + " s",
+          hung);
     }
-    if (process.exitValue() != 0) {
-      String said =
-          new String(process.getInputStream().readNBytes(OUTPUT_MAX), StandardCharsets.UTF_8)
-              .strip();
+    if (result.exitCode() != 0) {
+      String said = result.output().strip();
       throw new IOException(
           "'systemctl "
               + verb

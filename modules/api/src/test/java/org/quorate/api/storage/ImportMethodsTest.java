@@ -22,8 +22,8 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.process.Program;
 
 /** Volumes that are copied, and descriptors of other products that are looked at. */
 class ImportMethodsTest {

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** The programs and files of the machine that runs the test. */
 final class Host {

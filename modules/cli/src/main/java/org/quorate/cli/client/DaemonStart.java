@@ -3,12 +3,11 @@ package org.quorate.cli.client;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
 
 /** A command that was typed while quorate-api starts waits for it; one without a daemon ends. */
 final class DaemonStart {
@@ -72,14 +71,11 @@ final class DaemonStart {
     argv[0] = "systemctl";
     System.arraycopy(question, 0, argv, 1, question.length);
     try {
-      Process process =
-          new ProcessBuilder(argv).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      process.getOutputStream().close();
-      return new String(
-              ReadLimit.DEFAULT.readBytes(process.getInputStream(), "the output of systemctl"),
-              StandardCharsets.UTF_8)
-          .strip();
+      return Program.run(List.of(argv), Program.NO_LIMIT).output().strip();
     } catch (IOException noServiceManager) {
+      return "";
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
       return "";
     }
   }

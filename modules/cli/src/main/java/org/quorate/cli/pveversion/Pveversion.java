@@ -3,6 +3,7 @@ package org.quorate.cli.pveversion;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.quorate.api.local.Session;
 import org.quorate.cli.Program;
@@ -16,6 +17,8 @@ import picocli.CommandLine.Model.OptionSpec;
  * {@code pveversion}: one line that scripts cut, or with {@code --verbose} one for each package.
  */
 public final class Pveversion implements Program {
+  private static final Duration QUERY_LIMIT = Duration.ofMinutes(1);
+
   private static final String VERBOSE = "--verbose";
   private static final Path KERNEL = Path.of("/proc/sys/kernel/osrelease");
 
@@ -54,17 +57,11 @@ public final class Pveversion implements Program {
   /** What dpkg-query answers; nothing on a host without dpkg. */
   private static List<String> installed() throws InterruptedException {
     try {
-      Process query =
-          new ProcessBuilder(VersionText.query())
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      query.getOutputStream().close();
-      List<String> lines;
-      try (var answer = query.inputReader()) {
-        lines = answer.lines().toList();
-      }
-      int unused = query.waitFor(); // 1 when one of them is not installed
-      return lines;
+      // The exit code is 1 when one of them is not installed.
+      return org.quorate.model.process.Program.run(VersionText.query(), QUERY_LIMIT)
+          .output()
+          .lines()
+          .toList();
     } catch (IOException withoutDpkg) {
       return List.of();
     }

@@ -3,13 +3,9 @@ package org.quorate.clusterfs.daemon;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.CorosyncConfRule;
 import org.quorate.corosync.conf.CorosyncText;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,18 +131,21 @@ final class CorosyncConfFile implements AutoCloseable {
       }
       return;
     }
-    Path fresh = write(text);
-    Optional<String> error = corosync.error(fresh);
-    if (error.isPresent()) {
-      Files.delete(fresh);
-      LOG.error(
-          "version {} of corosync.conf is not taken over, with it Corosync would not start again:"
-              + " {}. Put /etc/pve/corosync.conf right, with a higher config_version",
-          command.configVersion(),
-          error.get());
-      return;
+    Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    try (DurableFile.Staged staged = DurableFile.stage(file, fresh, text)) {
+      Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
+      Optional<String> error = corosync.error(fresh);
+      if (error.isPresent()) {
+
+        LOG.error(
+            "version {} of corosync.conf is not taken over, with it Corosync would not start again:"
+                + " {}. Put /etc/pve/corosync.conf right, with a higher config_version",
+            command.configVersion(),
+            error.get());
+        return;
+      }
+      staged.commit();
     }
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
     LOG.info("{} is now the cluster's version {}", file, command.configVersion());
     if (command.reload() && local.isPresent()) {
       Thread.sleep(BEFORE_RELOAD);
@@ -161,29 +161,6 @@ final class CorosyncConfFile implements AutoCloseable {
     } catch (NoSuchFileException none) {
       return Optional.empty();
     }
-  }
-
-  /** Beside the present file. */
-  private Path write(byte[] text) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.createDirectories(file.toAbsolutePath().getParent());
-    try (FileChannel out =
-        FileChannel.open(
-            fresh,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.TRUNCATE_EXISTING)) {
-      ByteBuffer bytes = ByteBuffer.wrap(text);
-      while (bytes.hasRemaining()) {
-        out.write(bytes);
-      }
-      out.force(true);
-    } catch (IOException failed) {
-      Files.deleteIfExists(fresh);
-      throw failed;
-    }
-    Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
-    return fresh;
   }
 
   @Override

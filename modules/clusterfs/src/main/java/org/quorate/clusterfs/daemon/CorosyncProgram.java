@@ -1,15 +1,15 @@
 package org.quorate.clusterfs.daemon;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.cmap.Cmap;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +32,9 @@ record CorosyncProgram(List<String> testCommand, List<String> reloadCommand, Lon
   /** It ended by a signal: 3.1.7 stops in an assertion at a config_version that is no number. */
   private static final int SIGNALLED = 128;
 
+  /** The exit status after SIGKILL. */
+  private static final int KILLED = SIGNALLED + 9;
+
   static CorosyncProgram installed() {
     return new CorosyncProgram(
         List.of("corosync", "-t"),
@@ -49,17 +52,21 @@ record CorosyncProgram(List<String> testCommand, List<String> reloadCommand, Lon
 
   /** What Corosync says against a file; empty also where it cannot be asked. */
   Optional<String> error(Path file) throws InterruptedException {
-    ProcessBuilder test = new ProcessBuilder(testCommand).redirectErrorStream(true);
-    test.environment().put("COROSYNC_MAIN_CONFIG_FILE", file.toString());
     try {
-      Process process = test.start();
-      process.getOutputStream().close();
-      String said =
-          new String(process.getInputStream().readNBytes(OUTPUT_MAX), StandardCharsets.UTF_8);
-      int code = end(process);
+      Program.Result test =
+          Program.of(testCommand)
+              .environment("COROSYNC_MAIN_CONFIG_FILE", file.toString())
+              .mergeErrors()
+              .inheritOomScore()
+              .outputLimit(ReadLimit.DEFAULT)
+              .run(LIMIT);
+      String said = test.output().substring(0, Math.min(test.output().length(), OUTPUT_MAX));
+      int code = test.exitCode();
       return code == REFUSED || code >= SIGNALLED
           ? Optional.of(said.strip().replace('\n', ' '))
           : Optional.empty();
+    } catch (Program.TimedOut hung) {
+      return Optional.of(String.valueOf(hung.getMessage()));
     } catch (IOException notInstalled) {
       LOG.debug("{}: {}", testCommand, notInstalled.getMessage());
       return Optional.empty();
@@ -67,12 +74,12 @@ record CorosyncProgram(List<String> testCommand, List<String> reloadCommand, Lon
   }
 
   void reload() throws IOException, InterruptedException {
-    int code =
-        end(
-            new ProcessBuilder(reloadCommand)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start());
+    int code;
+    try {
+      code = Program.of(reloadCommand).inheritOomScore().run(LIMIT).exitCode();
+    } catch (Program.TimedOut hung) {
+      code = KILLED;
+    }
     if (code != 0) {
       LOG.warn(
           "{} ended with {}: a node runs its old configuration, or took a part of the new one; the"
@@ -80,12 +87,5 @@ record CorosyncProgram(List<String> testCommand, List<String> reloadCommand, Lon
           reloadCommand,
           code);
     }
-  }
-
-  private static int end(Process process) throws InterruptedException {
-    if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-      process.destroyForcibly();
-    }
-    return process.waitFor();
   }
 }

@@ -5,8 +5,10 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
 
 /** The end of Corosync's log, from the journal or from where syslog writes it. */
 final class CorosyncLog {
@@ -15,7 +17,7 @@ final class CorosyncLog {
   private static final List<Path> FILES =
       List.of(Path.of("/var/log/syslog"), Path.of("/var/log/corosync/corosync.log"));
   private static final int BYTES_MAX = 256 << 10;
-  private static final long LIMIT_SECONDS = 5;
+  private static final Duration LIMIT = Duration.ofMinutes(1);
 
   private CorosyncLog() {}
 
@@ -35,14 +37,7 @@ final class CorosyncLog {
 
   private static List<String> journal() {
     try {
-      Process process =
-          new ProcessBuilder(JOURNAL).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      process.getOutputStream().close();
-      byte[] text = process.getInputStream().readNBytes(BYTES_MAX);
-      if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-        process.destroyForcibly();
-      }
-      return corosync(text);
+      return corosync(Program.of(JOURNAL).outputLimit(ReadLimit.DEFAULT).run(LIMIT).output());
     } catch (IOException none) {
       return List.of();
     } catch (InterruptedException stop) {
@@ -57,17 +52,14 @@ final class CorosyncLog {
       byte[] text = new byte[length];
       log.seek(log.length() - length);
       log.readFully(text);
-      return corosync(text);
+      return corosync(new String(text, StandardCharsets.UTF_8));
     } catch (IOException unreadable) {
       return List.of();
     }
   }
 
   /** Syslog has everybody's lines; those of Corosync name a subsystem in brackets. */
-  private static List<String> corosync(byte[] text) {
-    return new String(text, StandardCharsets.UTF_8)
-        .lines()
-        .filter(line -> line.matches(".*\\[[A-Z]+ *\\] .*"))
-        .toList();
+  private static List<String> corosync(String text) {
+    return text.lines().filter(line -> line.matches(".*\\[[A-Z]+ *\\] .*")).toList();
   }
 }

@@ -3,8 +3,8 @@ package org.quorate.corosync.status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -58,10 +58,7 @@ public final class Outside {
     if (why().filter(sentence::equals).isPresent()) {
       return false;
     }
-    Path beside = file.resolveSibling(file.getFileName() + ".new");
-    Files.createDirectories(file.toAbsolutePath().getParent());
-    Files.writeString(beside, sentence + "\n");
-    Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.writeUnsynced(file, sentence + "\n");
     return true;
   }
 

@@ -19,8 +19,8 @@ import org.quorate.guest.process.Polling;
 import org.quorate.guest.process.TcpOptions;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 import tools.jackson.databind.JsonNode;
 
 /**

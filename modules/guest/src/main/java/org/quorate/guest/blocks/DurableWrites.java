@@ -12,7 +12,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.model.io.DurableFile;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 
 /**
  * The proof that a copy's writes are durable. Open it before the first write; the copy counts only

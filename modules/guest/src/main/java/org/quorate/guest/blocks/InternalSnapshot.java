@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.image.Image;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
 
 /**
  * A snapshot inside a qcow2 file, cut to the size that the disk had then: QEMU shows every snapshot

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 import tools.jackson.databind.JsonNode;
 
 /**

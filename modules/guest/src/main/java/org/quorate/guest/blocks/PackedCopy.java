@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 
 /** Writes a disk into a file, as qcow2 whose clusters are compressed. */
 public final class PackedCopy {

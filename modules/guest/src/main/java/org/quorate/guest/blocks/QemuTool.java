@@ -9,7 +9,7 @@ import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.quorate.storage.process.OomScore;
+import org.quorate.model.process.OomScore;
 
 /** One run of qemu-img or qemu-io, without a time limit: its duration grows with the disk. */
 final class QemuTool {

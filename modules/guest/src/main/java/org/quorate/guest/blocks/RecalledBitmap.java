@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.block.Programs;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
 
 /**
  * A bitmap that ended with its QEMU, made again from what the storage knows. QEMU cannot be told

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.process.PidFile;
 import org.quorate.guest.process.QemuProcess;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** QEMU's block layer without a guest; it ends with this. */
 public final class StorageDaemon implements AutoCloseable {

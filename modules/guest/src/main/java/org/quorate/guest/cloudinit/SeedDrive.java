@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.model.process.Program;
 import org.quorate.storage.image.Image;
-import org.quorate.storage.process.Program;
 
 /** Writes a {@link Seed} to a volume, as a CD. */
 public final class SeedDrive {

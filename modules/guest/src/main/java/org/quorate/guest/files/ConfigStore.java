@@ -24,7 +24,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 
 /**
  * The configuration files {@code nodes/NODE/qemu-server/ID.conf}. The directory a file is in

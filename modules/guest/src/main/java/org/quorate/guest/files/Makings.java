@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.process.Whole;
 
 /**
  * What operations are making for guests of this node while no configuration names it, so that none

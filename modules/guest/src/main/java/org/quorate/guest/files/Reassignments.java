@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.process.Whole;
 
 /**
  * Disks on their way from one guest to another, which for a moment no configuration names. A file

@@ -1,10 +1,10 @@
 package org.quorate.guest.files;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.RecoveryPoint;
@@ -205,11 +206,9 @@ public final class ReplicaCatalogs {
   static void replace(Path file, String text) throws IOException {
     Path fresh = file.resolveSibling("." + file.getFileName() + "." + random());
     Files.createDirectories(file.resolveSibling(""));
-    try {
-      Files.writeString(fresh, text);
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } finally {
-      Files.deleteIfExists(fresh);
+    try (DurableFile.Staged staged =
+        DurableFile.stageReplicated(file, fresh, text.getBytes(StandardCharsets.UTF_8))) {
+      staged.commit();
     }
   }
 

@@ -21,8 +21,8 @@ import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 
 /** Makes and removes tap interfaces. One {@code ip -batch} per guest, its commands on stdin. */
 public final class Taps {

@@ -21,7 +21,7 @@ import org.quorate.guest.qemu.Processor;
 import org.quorate.guest.qemu.QemuVersion;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** What this host offers guests; asked again when another QEMU was installed. */
 public final class HostProbe {

@@ -5,13 +5,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.VmId;
-import org.quorate.storage.process.OomScore;
+import org.quorate.model.process.OomScore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A guest's own place among systemd's units. In the daemon's unit a guest would count as a process
  * that the daemon left behind, share its limits, and be ended with it when the host shuts down.
  */
 public final class OwnScope {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnScope.class);
+
   private static final Path SYSTEMD = Path.of("/run/systemd/system");
 
   /** Units that end before a scope is stopped: they shut the guests down in order. */
@@ -33,7 +37,8 @@ public final class OwnScope {
    */
   public static List<String> argv(VmId vmid, List<String> properties, List<String> argv)
       throws InterruptedException {
-    return OomScore.neutral(argv(vmid, properties, argv, isPossible(), System.currentTimeMillis()));
+    return OomScore.neutral(
+        argv(vmid, properties, argv, isPossible(), System.currentTimeMillis()), LOG::warn);
   }
 
   /**

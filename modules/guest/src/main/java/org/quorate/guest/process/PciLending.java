@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** Takes PCI devices from the host's drivers, so that a guest can have them. */
 public final class PciLending {

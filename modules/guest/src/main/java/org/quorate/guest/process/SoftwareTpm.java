@@ -12,7 +12,7 @@ import java.util.List;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.qemu.Tpm;
 import org.quorate.model.VmId;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** The TPM of a guest: Debian's swtpm, which ends with the QEMU that talks to it. */
 public final class SoftwareTpm {

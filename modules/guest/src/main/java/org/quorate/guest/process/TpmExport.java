@@ -13,10 +13,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.image.Image;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
 
 /**
  * A TPM's volume on RBD or user-space iSCSI as a file, because swtpm opens nothing else. QEMU's

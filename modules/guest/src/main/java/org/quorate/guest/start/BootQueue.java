@@ -5,11 +5,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,9 +45,7 @@ public final class BootQueue {
     synchronized (FILES) {
       boolean changed = reason(vmid).filter(old -> !old.equals(reason)).isPresent();
       if (changed || !Files.exists(file(vmid))) {
-        Path next = Files.createDirectories(directory).resolve("next");
-        Files.writeString(next, reason);
-        Files.move(next, file(vmid), StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.writeUnsynced(file(vmid), reason);
       }
     }
   }

@@ -40,6 +40,7 @@ import org.quorate.ha.readiness.network.GuestProbes;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watch.ClusterStream;
 import org.quorate.ha.watchdog.WatchdogKeeper;
+import org.quorate.model.process.Program;
 import org.quorate.model.service.ServiceManager;
 import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
@@ -67,7 +68,7 @@ public final class HaDaemon {
     @Override
     public void sync() throws InterruptedException {
       try {
-        var unused = new ProcessBuilder("sync").inheritIO().start().waitFor(SYNC_LIMIT);
+        var unused = Program.of(List.of("sync")).inheritOomScore().run(SYNC_LIMIT);
       } catch (IOException failed) {
         LOG.warn("cannot flush the disks before the drill: {}", failed.getMessage());
       }

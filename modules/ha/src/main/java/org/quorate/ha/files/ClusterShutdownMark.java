@@ -3,9 +3,9 @@ package org.quorate.ha.files;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -31,10 +31,7 @@ public final class ClusterShutdownMark {
 
   /** Sets the mark, or renews it. */
   public synchronized void set() throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
-    Files.createDirectories(file.toAbsolutePath().getParent());
-    Files.writeString(fresh, bootMs.getAsLong() + "\n");
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.writeUnsynced(file, bootMs.getAsLong() + "\n");
   }
 
   public synchronized void clear() throws IOException {

@@ -3,7 +3,6 @@ package org.quorate.ha.guestcalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +54,9 @@ public final class GuestGuard {
    */
   public void protect(Set<ServiceId> now) throws IOException {
     if (!guests.equals(Optional.of(now))) {
-      Path fresh = record.resolveSibling(record.getFileName() + ".tmp");
-      Files.createDirectories(record.toAbsolutePath().getParent());
-      Files.write(fresh, new TreeSet<>(now).stream().map(ServiceId::toString).toList());
-      Files.move(fresh, record, StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.writeUnsynced(
+          record, new TreeSet<>(now).stream().map(ServiceId::toString).toList());
+
       guests = Optional.of(Set.copyOf(now));
     }
   }

@@ -3,7 +3,6 @@ package org.quorate.ha.guestcalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,11 +91,9 @@ final class JobRecord {
 
   void write(Map<Job, Optional<Boolean>> jobs) {
     try {
-      Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
-      Files.createDirectories(file.toAbsolutePath().getParent());
-      Files.write(
-          fresh, jobs.entrySet().stream().map(e -> line(e.getKey(), e.getValue())).toList());
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.writeUnsynced(
+          file, jobs.entrySet().stream().map(e -> line(e.getKey(), e.getValue())).toList());
+
     } catch (IOException full) {
       LOG.warn("{}: {}; a restart would not know of a job", file, full.getMessage());
     }

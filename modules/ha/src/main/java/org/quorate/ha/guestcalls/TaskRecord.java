@@ -3,12 +3,12 @@ package org.quorate.ha.guestcalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.model.ServiceId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,14 +79,12 @@ final class TaskRecord {
 
   private void write() {
     try {
-      Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
-      Files.createDirectories(file.toAbsolutePath().getParent());
-      Files.write(
-          fresh,
+      DurableFile.writeUnsynced(
+          file,
           tasks.entrySet().stream()
               .map(e -> e.getKey().service() + " " + e.getKey().action() + " " + e.getValue())
               .toList());
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+
     } catch (IOException full) {
       LOG.warn("{}: {}; a restart would not know of a task", file, full.getMessage());
     }

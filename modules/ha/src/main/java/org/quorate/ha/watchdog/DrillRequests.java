@@ -5,12 +5,12 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -56,7 +56,7 @@ public final class DrillRequests {
    */
   public Armed request() throws IOException {
     long id = bootMs.getAsLong();
-    write(request, id + "\n");
+    DurableFile.writeUnsynced(request, id + "\n");
     try {
       while (true) {
         Optional<Armed> armed = answerTo(id);
@@ -105,12 +105,13 @@ public final class DrillRequests {
 
   /** For the daemon: the drill has begun. */
   public void confirm(long id, Armed armed) throws IOException {
-    write(answer, id + "\n" + ARMED + "\n" + armed.watchdog() + "\n" + armed.resetWithinMs());
+    DurableFile.writeUnsynced(
+        answer, id + "\n" + ARMED + "\n" + armed.watchdog() + "\n" + armed.resetWithinMs());
   }
 
   /** For the daemon: nothing was armed. */
   public void refuse(long id, String why) throws IOException {
-    write(answer, id + "\nrefused\n" + why.replace('\n', ' '));
+    DurableFile.writeUnsynced(answer, id + "\nrefused\n" + why.replace('\n', ' '));
   }
 
   private static String read(Path file) throws IOException {
@@ -119,12 +120,5 @@ public final class DrillRequests {
     } catch (NoSuchFileException none) {
       return "";
     }
-  }
-
-  private static void write(Path file, String text) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
-    Files.createDirectories(file.toAbsolutePath().getParent());
-    Files.writeString(fresh, text);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
   }
 }

@@ -3,13 +3,13 @@ package org.quorate.ha.watchdog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,9 +66,6 @@ public record WatchdogRecord(Optional<Terms> terms, Map<Holder, Long> beganMs) {
   }
 
   void write(Path file) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
-    Files.createDirectories(file.toAbsolutePath().getParent());
-    Files.writeString(fresh, text());
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.writeUnsynced(file, text());
   }
 }

@@ -1,3 +1,3 @@
-/** Processes of this node as its kernel shows them. */
+/** Running programs, and processes as the kernel shows them. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.model.process;

@@ -18,10 +18,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.DurableFile;
 
 /**
  * {@code /etc/pve} as plain files. Paths are relative, such as {@code ha/manager_status}. Every
@@ -44,8 +44,6 @@ public final class Tree implements AutoCloseable {
 
   /** What people edit, too. */
   private static final Pattern EDITED = Pattern.compile(".*\\.(cfg|conf|fw)");
-
-  private static final AtomicLong TEMPORARY = new AtomicLong();
 
   private final Path root;
   private final TimeLimit limit;
@@ -126,14 +124,7 @@ public final class Tree implements AutoCloseable {
         "writing " + path,
         () -> {
           Path file = root.resolve(path);
-          Path fresh = root.resolve(temporary(path));
-          try {
-            Files.write(fresh, bytes(path, text));
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-          } catch (IOException failed) {
-            Files.deleteIfExists(fresh);
-            throw failed;
-          }
+          DurableFile.writeReplicated(file, bytes(path, text));
           return file;
         });
   }
@@ -143,11 +134,6 @@ public final class Tree implements AutoCloseable {
     return before
         .map(file -> file.bytes(text))
         .orElseGet(() -> text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  /** No two writers share one, whether of one process or of several. */
-  private static String temporary(String path) {
-    return path + ".tmp." + ProcessHandle.current().pid() + "." + TEMPORARY.incrementAndGet();
   }
 
   /** Moves a file onto a path, replacing what is there. */

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.quorate.model.Upid;
+import org.quorate.model.io.DurableFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,14 +93,8 @@ public final class TaskFiles {
   }
 
   void writeActive(Collection<Upid> running) throws IOException {
-    Files.createDirectories(directory);
-    Path beside = directory.resolve(ACTIVE + ".tmp");
-    Files.write(beside, running.stream().map(Upid::toString).toList());
-    Files.move(
-        beside,
-        directory.resolve(ACTIVE),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
+    DurableFile.writeUnsynced(
+        directory.resolve(ACTIVE), running.stream().map(Upid::toString).toList());
   }
 
   List<TaskRow> readActive() throws IOException {

@@ -3,8 +3,8 @@ package org.quorate.storage.block;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 
 /** Runs programs of the host that have to succeed. */
 @FunctionalInterface

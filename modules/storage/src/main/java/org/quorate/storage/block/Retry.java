@@ -2,7 +2,7 @@ package org.quorate.storage.block;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 
 /**
  * Repeats a command that fails while another process has the volume open for a moment.

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 
 /**
  * Keeps ZFS commands in step with udev, which creates and removes the links below {@code /dev/zvol}

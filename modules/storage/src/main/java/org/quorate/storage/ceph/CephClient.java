@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.StorageDefinition;
 
@@ -99,7 +99,7 @@ public record CephClient(Path config, String user) {
     }
   }
 
-  private static void write(Path file, String text) throws IOException {
+  private static synchronized void write(Path file, String text) throws IOException {
     byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
     try {
       if (Arrays.equals(ReadLimit.DEFAULT.readBytes(file), wanted)) {
@@ -108,18 +108,6 @@ public record CephClient(Path config, String user) {
     } catch (NoSuchFileException absent) {
       // the storage's first use since the node started
     }
-    Path directory = file.toAbsolutePath().getParent();
-    if (directory == null) {
-      throw new IOException("'" + file + "' has no directory");
-    }
-    Files.createDirectories(directory);
-    Path fresh =
-        Files.createTempFile(
-            directory,
-            ".new",
-            "",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r--r--")));
-    Files.write(fresh, wanted);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    DurableFile.writeUnsynced(file, wanted, PosixFilePermissions.fromString("rw-r--r--"));
   }
 }

@@ -1,11 +1,10 @@
 package org.quorate.storage.directory;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.process.Whole;
 
 /** Makes a file's content, or a directory's entries, survive a power loss. */
 final class Durable {
@@ -13,12 +12,7 @@ final class Durable {
 
   static void sync(Path path) throws IOException {
     try {
-      Whole.run(
-          () -> {
-            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-              channel.force(true);
-            }
-          });
+      Whole.run(() -> DurableFile.sync(path));
     } catch (IOException failed) {
       // EINVAL: the file system has no fsync for directories (fsync(2)).
       if (!Files.isDirectory(path)

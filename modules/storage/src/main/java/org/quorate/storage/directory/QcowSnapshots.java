@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.image.ImageStorage;
-import org.quorate.storage.process.Program;
-import org.quorate.storage.process.Whole;
 
 /** Snapshots inside a qcow2 file. */
 public final class QcowSnapshots implements VolumeSnapshots {

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.SnapshotName;
 import org.quorate.storage.VolumeSnapshots;
-import org.quorate.storage.process.Program;
 
 /** Snapshots of a raw file on btrfs: copies that share its blocks, beside it. */
 final class SharedBlocks implements VolumeSnapshots {

@@ -14,8 +14,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.Storage;
-import org.quorate.storage.process.Whole;
 
 /** A connection to an exported directory, for one thread. Paths are relative to it. */
 final class NfsExport implements AutoCloseable {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
+import org.quorate.model.process.Whole;
 import org.quorate.storage.Storage;
-import org.quorate.storage.process.Whole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

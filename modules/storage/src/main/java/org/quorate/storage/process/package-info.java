@@ -1,3 +1,3 @@
-/** Programs of the host, run by argument vector. */
+/** Queries with a deadline, for storages that may hang. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.storage.process;

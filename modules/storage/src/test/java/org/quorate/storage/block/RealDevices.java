@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** Devices that are there, written and read by QEMU as a guest would. */
 abstract class RealDevices implements TestedDevices {

@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.process.Program;
 
 /** A volume that a configuration names, however indirectly, is not freed or renamed. */
 class VolumeUsageTest {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** A QEMU with one disk, steered by its monitor alone. */
 final class BareQemu implements AutoCloseable {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /**
  * The host with corosync-qnetd. What has to be done there are two commands for a shell: run over

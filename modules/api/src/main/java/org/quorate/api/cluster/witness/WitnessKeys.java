@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /**
  * A node's keys for the witness, in the database that corosync-qdevice reads. All nodes of a

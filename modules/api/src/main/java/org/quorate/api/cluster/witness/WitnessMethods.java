@@ -23,7 +23,7 @@ import org.quorate.api.cluster.join.OwnAddress;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 
 /** {@code /cluster/config/qdevice}: the witness of this cluster. */
 public final class WitnessMethods implements MethodSet {

@@ -9,7 +9,7 @@ import org.quorate.api.services.Services;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

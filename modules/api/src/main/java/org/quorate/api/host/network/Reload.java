@@ -14,7 +14,7 @@ import org.quorate.api.disclosure.InterfacesView;
 import org.quorate.api.host.HostCommands;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
-import org.quorate.storage.process.Whole;
+import org.quorate.model.process.Whole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -17,7 +17,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.model.NodeName;
-import org.quorate.storage.process.Program;
+import org.quorate.model.process.Program;
 import org.quorate.testing.Seeds;
 
 /** The witness' methods under any parameters, with programs that do nothing outside the test. */

@@ -35,8 +35,8 @@ import org.quorate.guest.qemu.Tap;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.process.Program;
 import org.quorate.testing.Suite;
 
 /**

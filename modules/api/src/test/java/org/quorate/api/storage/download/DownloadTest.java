@@ -47,8 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.process.Program;
 import org.quorate.model.tls.UnprovenTls;
-import org.quorate.storage.process.Program;
 
 /** What is fetched from a web server, here one of the test's own, and where nobody is asked. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

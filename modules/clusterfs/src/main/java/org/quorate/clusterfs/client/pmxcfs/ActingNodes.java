@@ -2,15 +2,14 @@ package org.quorate.clusterfs.client.pmxcfs;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.DurableFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,8 +90,6 @@ final class ActingNodes {
   }
 
   static void write(Path file, Set<NodeName> acting) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".tmp." + ProcessHandle.current().pid());
-    Files.writeString(fresh, LastActed.text(acting), StandardCharsets.US_ASCII);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.writeReplicated(file, LastActed.text(acting).getBytes(StandardCharsets.US_ASCII));
   }
 }

@@ -18,13 +18,13 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.process.Program;
 
 /**
  * Replicas on storages of files. What arrives of a disk lies beside it under a hidden name: a file

@@ -1,17 +1,12 @@
 package org.quorate.ha.fencing.driver;
 
-import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.quorate.fencing.storage.StoragePrograms;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
 
 /**
  * Runs ceph(8), sg_persist(8) and the like with a limit: they wait for storages that are away, some
@@ -26,44 +21,21 @@ public final class HostPrograms {
   public static String run(List<String> argv) throws IOException {
     List<String> limited = new ArrayList<>(List.of("timeout", Long.toString(LIMIT.toSeconds())));
     limited.addAll(argv);
-    Process process =
-        new ProcessBuilder(limited)
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-            .start();
     try {
-      String output = output(process).get(LIMIT.toSeconds() * 2, TimeUnit.SECONDS);
-      int exitCode = process.waitFor();
-      if (exitCode != 0) {
-        throw new StoragePrograms.Failed(argv.getFirst(), exitCode);
+      Program.Result result =
+          Program.of(limited)
+              .inheritOomScore()
+              .outputLimit(ReadLimit.DEFAULT)
+              .run(LIMIT.multipliedBy(2));
+      if (result.exitCode() != 0) {
+        throw new StoragePrograms.Failed(argv.getFirst(), result.exitCode());
       }
-      return output;
+      return result.output();
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw new IOException("'" + argv.getFirst() + "' was interrupted", stop);
-    } catch (TimeoutException | ExecutionException silent) {
+    } catch (Program.TimedOut silent) {
       throw new IOException("'" + argv.getFirst() + "' does not end", silent);
-    } finally {
-      process.destroyForcibly();
     }
-  }
-
-  private static CompletableFuture<String> output(Process process) {
-    CompletableFuture<String> output = new CompletableFuture<>();
-    var unused =
-        Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    output.complete(
-                        new String(
-                            ReadLimit.DEFAULT.readBytes(
-                                process.getInputStream(), "the output of a host program"),
-                            StandardCharsets.UTF_8));
-                  } catch (IOException failed) {
-                    output.completeExceptionally(failed);
-                  }
-                });
-    return output;
   }
 }

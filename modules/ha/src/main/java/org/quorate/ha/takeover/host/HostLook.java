@@ -1,7 +1,6 @@
 package org.quorate.ha.takeover.host;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +21,7 @@ import org.quorate.ha.takeover.Seen;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
-import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
 
 /** Looks at a host and its cluster before the node's HA changes hands. */
 public final class HostLook {
@@ -69,12 +68,7 @@ public final class HostLook {
 
   private static Optional<String> version() throws InterruptedException {
     try {
-      Process pveversion = new ProcessBuilder("pveversion").redirectErrorStream(true).start();
-      String said =
-          new String(
-              ReadLimit.DEFAULT.readBytes(pveversion.getInputStream(), "the output of pveversion"),
-              StandardCharsets.UTF_8);
-      var unused = pveversion.waitFor();
+      String said = Program.of(List.of("pveversion")).mergeErrors().run(Program.NO_LIMIT).output();
       Matcher version = VERSION.matcher(said);
       return version.find() ? Optional.of(version.group(1)) : Optional.empty();
     } catch (IOException missing) {

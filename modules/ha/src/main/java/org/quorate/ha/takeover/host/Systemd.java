@@ -1,17 +1,13 @@
 package org.quorate.ha.takeover.host;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.quorate.ha.takeover.Units;
-import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
 
 /** By {@code systemctl}; see systemctl(1). */
 public final class Systemd implements Units {
-  /** A local manager waits for its workers before it ends. */
-  private static final int LIMIT_SECONDS = 300;
 
   @Override
   public boolean isActive(String unit) throws IOException, InterruptedException {
@@ -55,17 +51,10 @@ public final class Systemd implements Units {
   private static String run(String... words) throws IOException, InterruptedException {
     List<String> argv = new ArrayList<>(List.of("systemctl"));
     argv.addAll(List.of(words));
-    Process systemctl = new ProcessBuilder(argv).redirectErrorStream(true).start();
-    systemctl.getOutputStream().close();
-    String said =
-        new String(
-            ReadLimit.DEFAULT.readBytes(systemctl.getInputStream(), "the output of systemctl"),
-            StandardCharsets.UTF_8);
-    if (!systemctl.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-      systemctl.destroy();
-      throw new IOException("'" + String.join(" ", argv) + "' does not end");
-    }
-    if (systemctl.exitValue() != 0) {
+    // No time limit: a local manager waits for its workers before it ends.
+    Program.Result result = Program.of(argv).mergeErrors().run(Program.NO_LIMIT);
+    String said = result.output();
+    if (result.exitCode() != 0) {
       throw new IOException("'" + String.join(" ", argv) + "' failed: " + said.strip());
     }
     return said.strip();

@@ -1,4 +1,4 @@
-package org.quorate.storage.process;
+package org.quorate.model.process;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -9,8 +9,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.ReadLimit;
 
-/** Runs a program of the host by argument vector, with a time limit. No shell is involved. */
+/**
+ * Runs a program by argument vector, with a time limit and bounded output. No shell is involved.
+ * The program gets {@code LC_ALL=C} and the OOM score 0. It is killed when the time limit expires
+ * or the waiting thread is interrupted; see {@link Whole} for work that must not be interrupted.
+ *
+ * <p>The static {@code run} methods cover the usual case. {@link #of} offers more options.
+ */
 public final class Program {
   /** The limit for work whose duration grows with a disk's size: the program is never killed. */
   public static final Duration NO_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
@@ -29,31 +36,90 @@ public final class Program {
   /** What a finished program left: exit code and both outputs, the text of errors stripped. */
   public record Result(int exitCode, String output, String errors) {}
 
-  private Program() {}
+  /** The program exceeded its time limit and was killed. */
+  public static final class TimedOut extends IOException {
+    private static final long serialVersionUID = 1L;
 
-  /**
-   * Runs {@code argv} with nothing on its standard input; see {@link #run(List, String, Duration)}.
-   */
+    private TimedOut(String program, Duration limit) {
+      super("'%s' did not end within %d s".formatted(Quoted.of(program), limit.toSeconds()));
+    }
+  }
+
+  private final ProcessBuilder builder;
+
+  // Options: the methods of the same names set them before the program runs.
+  private String input = "";
+  private ReadLimit outputLimit = new ReadLimit(MAX_OUTPUT_BYTES);
+  private boolean inheritOomScore;
+
+  private Program(List<String> argv) {
+    builder = new ProcessBuilder(argv);
+    builder.environment().put("LC_ALL", "C");
+  }
+
+  /** Prepares a run with an empty standard input. The result is for one thread. */
+  public static Program of(List<String> argv) {
+    return new Program(argv);
+  }
+
+  /** Sends this text to the standard input. */
+  public Program input(String text) {
+    input = text;
+    return this;
+  }
+
+  /** Sets an environment variable. */
+  public Program environment(String name, String value) {
+    builder.environment().put(name, value);
+    return this;
+  }
+
+  /** Returns the standard error as part of {@link Result#output}. */
+  public Program mergeErrors() {
+    builder.redirectErrorStream(true);
+    return this;
+  }
+
+  /** Replaces the default limit of 64 MiB, for a daemon with a small heap. */
+  public Program outputLimit(ReadLimit limit) {
+    outputLimit = limit;
+    return this;
+  }
+
+  /** Keeps the daemon's protection from the OOM killer, for a program that HA depends on. */
+  public Program inheritOomScore() {
+    inheritOomScore = true;
+    return this;
+  }
+
+  /** Runs {@code argv} with an empty standard input; see {@link #run(Duration)}. */
   public static Result run(List<String> argv, Duration limit)
       throws IOException, InterruptedException {
-    return run(argv, "", limit);
+    return of(argv).run(limit);
+  }
+
+  /** Runs {@code argv} with {@code input} on its standard input; see {@link #run(Duration)}. */
+  public static Result run(List<String> argv, String input, Duration limit)
+      throws IOException, InterruptedException {
+    return of(argv).input(input).run(limit);
   }
 
   /**
-   * Runs {@code argv} and waits for its end.
+   * Runs the program and waits for it to exit.
    *
-   * @param input goes to its standard input
-   * @throws IOException when it cannot be started, does not end within {@code limit} (it is killed
-   *     then), or wrote more output than can be returned
+   * @throws TimedOut if it does not exit within {@code limit}
+   * @throws IOException if it cannot be started, or its output exceeds the limit
    */
-  public static Result run(List<String> argv, String input, Duration limit)
-      throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(argv);
-    builder.environment().put("LC_ALL", "C");
-    Process process = OomScore.reset(builder.start());
+  public Result run(Duration limit) throws IOException, InterruptedException {
+    String name = builder.command().getFirst();
+    Process process = inheritOomScore ? builder.start() : OomScore.reset(builder.start());
     try {
-      Thread.ofVirtual().start(() -> write(input, process.getOutputStream()));
-      Output output = new Output(process.getInputStream(), MAX_OUTPUT_BYTES);
+      if (input.isEmpty()) {
+        process.getOutputStream().close();
+      } else {
+        Thread.ofVirtual().start(() -> write(input, process.getOutputStream()));
+      }
+      Output output = new Output(process.getInputStream(), outputLimit.maxBytes());
       Output errors = new Output(process.getErrorStream(), MAX_ERROR_BYTES);
       long start = System.nanoTime();
       long pause = PAUSE_MIN_MS;
@@ -64,15 +130,12 @@ public final class Program {
         boolean said = output.take() | errors.take();
         pause = said ? PAUSE_MIN_MS : Math.min(2 * pause, PAUSE_MAX_MS);
         if (!ended && System.nanoTime() - start > limit.toNanos()) {
-          throw new IOException(
-              "'%s' did not end within %d s"
-                  .formatted(Quoted.of(argv.getFirst()), limit.toSeconds()));
+          throw new TimedOut(name, limit);
         }
       } while (!ended);
       if (output.truncated) {
         throw new IOException(
-            "the output of '%s' exceeds the limit of %d MiB"
-                .formatted(Quoted.of(argv.getFirst()), MAX_OUTPUT_BYTES >> 20));
+            "the output of '%s' exceeds the limit of %s".formatted(Quoted.of(name), outputLimit));
       }
       String note = errors.truncated ? " [truncated]" : "";
       return new Result(process.exitValue(), output.text(), errors.text().strip() + note);

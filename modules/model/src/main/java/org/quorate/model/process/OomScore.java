@@ -1,4 +1,4 @@
-package org.quorate.storage.process;
+package org.quorate.model.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,10 +6,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the daemon's protection from the OOM killer from passing on to what it starts. A child
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * the host's memory would outlive Corosync and Ceph.
  */
 public final class OomScore {
-  private static final Logger LOG = LoggerFactory.getLogger(OomScore.class);
+
   private static final List<String> CHOOM = List.of("choom", "-n", "0", "--");
 
   /** It takes milliseconds, unless the host is overloaded. */
@@ -28,15 +27,20 @@ public final class OomScore {
   /**
    * The command that runs a program with the score 0 from its first instruction on, as one that
    * forks at once needs it. It is {@code argv} itself where the score is 0, or cannot be changed.
+   *
+   * @param warning receives a message if the attempt to change the score fails
    */
-  public static List<String> neutral(List<String> argv) throws InterruptedException {
+  public static List<String> neutral(List<String> argv, Consumer<String> warning)
+      throws InterruptedException {
     try {
       if (!ReadLimit.DEFAULT.readString(Path.of("/proc/self/oom_score_adj")).strip().equals("0")
           && Program.run(throughChoom(List.of("true")), LIMIT).exitCode() == 0) {
         return throughChoom(argv);
       }
     } catch (IOException failed) {
-      LOG.warn("'{}' inherits the daemon's OOM score: {}", argv.getFirst(), failed.getMessage());
+      warning.accept(
+          "'%s' inherits the daemon's OOM score: %s"
+              .formatted(argv.getFirst(), failed.getMessage()));
     }
     return argv;
   }

@@ -1,4 +1,4 @@
-package org.quorate.storage.process;
+package org.quorate.model.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.quorate.model.io.ReadLimit;
 
 class ProgramTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -56,5 +57,31 @@ class ProgramTest {
     assertThatThrownBy(() -> Program.run(List.of("sleep", "60"), Duration.ofMillis(50)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("'sleep' did not end within");
+  }
+
+  @Test
+  void optionsSetTheEnvironmentAndMergeTheOutputs() throws Exception {
+    Program program = Program.of(List.of("sh", "-c", "echo $LC_ALL; echo $NAME >&2"));
+    assertThat(program.environment("NAME", "a b").mergeErrors().run(LIMIT))
+        .isEqualTo(new Program.Result(0, "C\na b\n", ""));
+  }
+
+  @Test
+  void theOutputLimitCanBeLowered() {
+    Program program = Program.of(List.of("head", "-c", "1025", "/dev/zero"));
+    assertThatThrownBy(() -> program.outputLimit(ReadLimit.kibibytes(1)).run(LIMIT))
+        .hasMessage("the output of 'head' exceeds the limit of 1 KiB");
+  }
+
+  @Test
+  void anInterruptKillsTheProgram() {
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> Program.run(List.of("sleep", "613"), Program.NO_LIMIT))
+        .isInstanceOf(InterruptedException.class);
+    assertThat(
+            ProcessHandle.current()
+                .children()
+                .filter(child -> child.info().commandLine().orElse("").endsWith("sleep 613")))
+        .allSatisfy(child -> assertThat(child.onExit()).succeedsWithin(LIMIT));
   }
 }

@@ -1,4 +1,4 @@
-package org.quorate.storage.process;
+package org.quorate.model.process;
 
 import java.io.IOException;
 import java.util.Objects;
