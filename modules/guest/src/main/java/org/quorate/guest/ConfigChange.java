@@ -30,7 +30,7 @@ public record ConfigChange(
   }
 
   /** Refuses a configuration that is not the one the caller has seen. */
-  static void requireDigest(VmConfig config, Optional<String> digest) {
+  public static void requireDigest(VmConfig config, Optional<String> digest) {
     if (digest.filter(seen -> !seen.equals(config.digest())).isPresent()) {
       throw new Refused("detected modified configuration - file changed by other user? Try again.");
     }

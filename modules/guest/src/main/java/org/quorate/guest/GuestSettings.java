@@ -57,12 +57,12 @@ public record GuestSettings(
   /**
    * What the node remembers of disks that move with guests or are being made, also after a reboot.
    */
-  Path moves() {
+  public Path moves() {
     return replicas.resolveSibling("moves");
   }
 
   /** How long QEMU may take to come up with this much memory. */
-  Duration startLimit(Memory memory) {
+  public Duration startLimit(Memory memory) {
     Duration byMemory = Duration.ofSeconds(memory.bytes() >> 30);
     return byMemory.compareTo(startLimit) > 0 ? byMemory : startLimit;
   }

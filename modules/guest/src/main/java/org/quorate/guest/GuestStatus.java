@@ -49,7 +49,7 @@ public record GuestStatus(
   }
 
   /** The same guest as it is now. */
-  GuestStatus with(Optional<Run> now, Optional<String> why) {
+  public GuestStatus with(Optional<Run> now, Optional<String> why) {
     return new GuestStatus(
         vmid, name, now, lock, tags, template, agent, cpus, maxMemoryBytes, maxDiskBytes, why);
   }

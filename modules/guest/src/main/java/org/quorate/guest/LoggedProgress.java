@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What happens to a guest where there is no task that tells of it. */
-record LoggedProgress(VmId vmid) implements Progress {
+public record LoggedProgress(VmId vmid) implements Progress {
   private static final Logger log = LoggerFactory.getLogger(LoggedProgress.class);
 
   @Override

@@ -13,7 +13,7 @@ import org.quorate.model.VmId;
  * for every guest, not only for those under HA: a node that does not know neither starts a guest
  * nor touches its disks.
  */
-final class Ownership {
+public final class Ownership {
   /** Longer than the members take to find together after a node came or went. */
   private static final Duration SETTLED_WITHIN = Duration.ofSeconds(15);
 
@@ -25,7 +25,7 @@ final class Ownership {
 
   private final Quorum quorum;
 
-  Ownership(Quorum quorum) {
+  public Ownership(Quorum quorum) {
     this.quorum = quorum;
   }
 
@@ -37,7 +37,7 @@ final class Ownership {
    *     come and go
    * @throws Refused when it may not
    */
-  void await(VmId vmid, String undone, boolean patient, Progress progress)
+  public void await(VmId vmid, String undone, boolean patient, Progress progress)
       throws InterruptedException {
     long end = System.nanoTime() + SETTLED_WITHIN.toNanos();
     Quorum.View view = quorum.look();
@@ -80,7 +80,7 @@ final class Ownership {
   }
 
   /** Waits for as long as it takes. */
-  void await(Consumer<String> told) throws InterruptedException {
+  public void await(Consumer<String> told) throws InterruptedException {
     String because = "";
     for (Quorum.View view = quorum.look();
         view.state() != Quorum.State.PRESENT;
@@ -94,7 +94,7 @@ final class Ownership {
   }
 
   /** Refuses what has no chance now, without waiting. */
-  void requireQuorum(String undone) {
+  public void requireQuorum(String undone) {
     Quorum.View view = quorum.look();
     if (view.state() == Quorum.State.MISSING) {
       throw refusal(undone, view);
@@ -102,7 +102,7 @@ final class Ownership {
   }
 
   /** Refuses unless the files are the cluster's at this moment. */
-  void requirePresent(String undone) {
+  public void requirePresent(String undone) {
     Quorum.View view = quorum.look();
     if (view.state() != Quorum.State.PRESENT) {
       throw refusal(undone, view);
@@ -110,11 +110,11 @@ final class Ownership {
   }
 
   /** Whether the node surely lost what it needs; silence of a daemon is no loss. */
-  boolean isLost() {
+  public boolean isLost() {
     return quorum.look().state() == Quorum.State.MISSING;
   }
 
-  boolean isPresent() {
+  public boolean isPresent() {
     return quorum.look().state() == Quorum.State.PRESENT;
   }
 

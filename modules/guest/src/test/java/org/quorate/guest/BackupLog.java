@@ -5,9 +5,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.quorate.model.Progress;
 
 /** Records the task log of a backup or restore. */
-class BackupLog implements Progress {
-  final List<String> lines = new CopyOnWriteArrayList<>();
-  final List<String> warnings = new CopyOnWriteArrayList<>();
+public class BackupLog implements Progress {
+  public final List<String> lines = new CopyOnWriteArrayList<>();
+  public final List<String> warnings = new CopyOnWriteArrayList<>();
 
   @Override
   public void line(String text) {

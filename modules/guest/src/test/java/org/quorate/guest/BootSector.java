@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /** A guest of a few instructions. */
-final class BootSector {
+public final class BootSector {
   private BootSector() {}
 
   /** Writes them to the beginning of a raw disk, where the firmware runs them. */
-  static void write(Path disk, String hex) throws IOException {
+  public static void write(Path disk, String hex) throws IOException {
     byte[] sector = Arrays.copyOf(HexFormat.of().parseHex(hex), 512);
     sector[510] = 0x55;
     sector[511] = (byte) 0xaa;

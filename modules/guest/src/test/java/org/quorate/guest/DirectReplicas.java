@@ -7,6 +7,7 @@ import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.nodes.Arrival;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
 /** The calls to the node that keeps a replica, without a network. */

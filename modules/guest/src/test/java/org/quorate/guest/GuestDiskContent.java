@@ -5,7 +5,7 @@ import static org.quorate.guest.blocks.FailingTargets.run;
 import java.nio.file.Path;
 
 /** Writes and checks byte patterns in the image files of guests. */
-final class GuestDiskContent {
+public final class GuestDiskContent {
   private GuestDiskContent() {}
 
   private static String format(Path image) {
@@ -15,18 +15,18 @@ final class GuestDiskContent {
   /**
    * @param range offset and length, as {@code 0 64k}
    */
-  static void write(Path image, int pattern, String range) throws Exception {
+  public static void write(Path image, int pattern, String range) throws Exception {
     String command = "write -P " + pattern + " " + range;
     run("qemu-io", "-f", format(image), "-c", command, image.toString());
   }
 
-  static void assertHolds(Path image, int pattern, String range) throws Exception {
+  public static void assertHolds(Path image, int pattern, String range) throws Exception {
     String command = "read -P " + pattern + " " + range;
     run("qemu-io", "-r", "-U", "-f", format(image), "-c", command, image.toString());
   }
 
   /** What the file takes on its file system. */
-  static long allocatedKib(Path image) throws Exception {
+  public static long allocatedKib(Path image) throws Exception {
     return Long.parseLong(run("du", "-k", image.toString()).split("\\s", 2)[0]);
   }
 }

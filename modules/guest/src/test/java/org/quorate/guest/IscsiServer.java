@@ -10,16 +10,16 @@ import java.util.List;
 import org.quorate.model.process.Program;
 
 /** Debian's tgt with one disk, in a network of its own that only this machine reaches. */
-final class IscsiServer implements AutoCloseable {
-  static final String ADDRESS = "10.94.7.2";
-  static final String TARGET = "iqn.2026-01.example:store";
+public final class IscsiServer implements AutoCloseable {
+  public static final String ADDRESS = "10.94.7.2";
+  public static final String TARGET = "iqn.2026-01.example:store";
   private static final String SPACE = "quorate-iscsi";
   private static final String CONTROL = "71";
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final int TRIES = 100;
 
   /** What the disk holds. */
-  final Path disk;
+  public final Path disk;
 
   private final Process program;
 
@@ -28,13 +28,13 @@ final class IscsiServer implements AutoCloseable {
     this.program = program;
   }
 
-  static boolean isPossible() {
+  public static boolean isPossible() {
     return Files.isExecutable(Path.of("/usr/sbin/tgtd"))
         && Files.isExecutable(Path.of("/usr/bin/iscsi-ls"))
         && System.getProperty("user.name").equals("root");
   }
 
-  static IscsiServer start(Path dir, int bytes) throws IOException, InterruptedException {
+  public static IscsiServer start(Path dir, int bytes) throws IOException, InterruptedException {
     Path disk = dir.resolve("lun1");
     try (RandomAccessFile file = new RandomAccessFile(disk.toFile(), "rw")) {
       file.setLength(bytes);

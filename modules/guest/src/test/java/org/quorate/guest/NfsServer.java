@@ -11,9 +11,9 @@ import org.quorate.storage.block.Programs;
  * Debian's nfs-ganesha with its port mapper, in a network of their own that only this machine
  * reaches.
  */
-final class NfsServer implements AutoCloseable {
+public final class NfsServer implements AutoCloseable {
   /** Its lines of storage.cfg. */
-  static final String OPTIONS = "\tserver 10.94.8.2\n\texport /srv\n\tcontent images\n";
+  public static final String OPTIONS = "\tserver 10.94.8.2\n\texport /srv\n\tcontent images\n";
 
   private static final String CONFIG =
       """
@@ -42,7 +42,7 @@ final class NfsServer implements AutoCloseable {
   private final Process program;
 
   /** Returns when it serves. */
-  NfsServer(Path dir) throws IOException, InterruptedException {
+  public NfsServer(Path dir) throws IOException, InterruptedException {
     Path config = Files.writeString(dir.resolve("ganesha.conf"), CONFIG);
     Path log = dir.resolve("ganesha.log");
     program =
@@ -68,7 +68,7 @@ final class NfsServer implements AutoCloseable {
   }
 
   /** How many TCP connections it has accepted. */
-  long connections() throws IOException {
+  public long connections() throws IOException {
     List<List<String>> tcp =
         Files.readAllLines(Path.of("/proc/" + program.pid() + "/net/snmp")).stream()
             .filter(line -> line.startsWith("Tcp:"))

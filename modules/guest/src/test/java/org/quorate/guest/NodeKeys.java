@@ -16,12 +16,12 @@ import org.quorate.model.process.Program;
  * An authority and the certificates of two nodes. Keys take seconds to make, so all tests get the
  * same.
  */
-record NodeKeys(Path dir) {
+public record NodeKeys(Path dir) {
   /** By their path below the test's directory; filled by the first test. */
   private static final Map<Path, byte[]> FILES = new HashMap<>();
 
   /** Puts them below {@code pve}. */
-  void install() throws Exception {
+  public void install() throws Exception {
     if (FILES.isEmpty()) {
       make();
       try (Stream<Path> files = Files.walk(dir)) {

@@ -13,20 +13,21 @@ import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.process.Program;
 
 /** A guest whose disks are written to, copied to the other node, and read there. */
-abstract class ReplicatedGuest extends TwoNodes {
+public abstract class ReplicatedGuest extends TwoNodes {
   /** Writes as the guest itself would. */
-  static void write(Guests node, String device, String pattern) throws Exception {
+  public static void write(Guests node, String device, String pattern) throws Exception {
     for (String command : List.of("write " + pattern, "flush")) {
       String line = "qemu-io -d /machine/peripheral/" + device + " \"" + command + "\"";
       assertThat(node.machines().monitor(VM, line)).isEmpty();
     }
   }
 
-  static void reads(String format, Path disk, String... patterns) throws Exception {
+  public static void reads(String format, Path disk, String... patterns) throws Exception {
     for (String pattern : patterns) {
       List<String> argv =
           List.of("qemu-io", "-r", "-U", "-f", format, "-c", "read " + pattern, disk.toString());
@@ -38,7 +39,7 @@ abstract class ReplicatedGuest extends TwoNodes {
     }
   }
 
-  void copy(Guests from, NodeName to) throws Exception {
+  public void copy(Guests from, NodeName to) throws Exception {
     copy(from, to, 0);
   }
 
@@ -46,7 +47,7 @@ abstract class ReplicatedGuest extends TwoNodes {
    * Until it is written into the replica. Begins again when something else is at work on the guest,
    * such as tidying up after its last end.
    */
-  void copy(Guests from, NodeName to, long limit) throws Exception {
+  public void copy(Guests from, NodeName to, long limit) throws Exception {
     await()
         .atMost(LIMIT)
         .until(
@@ -55,7 +56,7 @@ abstract class ReplicatedGuest extends TwoNodes {
     var unused = bases(to.equals(NODE1) ? source : destination);
   }
 
-  List<Basis> bases(Guests node) throws Exception {
+  public List<Basis> bases(Guests node) throws Exception {
     await()
         .atMost(LIMIT)
         .until(() -> node.replication().holding(VM).replica().phase() == Replica.Phase.NOTHING);
@@ -64,7 +65,7 @@ abstract class ReplicatedGuest extends TwoNodes {
   }
 
   /** What the HA manager does when it gives a lost node's guest to another. */
-  void giveToNode2() throws IOException {
+  public void giveToNode2() throws IOException {
     Files.move(
         dir.resolve("pve/nodes/node1/qemu-server/100.conf"),
         dir.resolve("pve/nodes/node2/qemu-server/100.conf"),

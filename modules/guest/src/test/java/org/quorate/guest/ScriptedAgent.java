@@ -19,29 +19,29 @@ import java.util.concurrent.CountDownLatch;
  * A guest agent on a socket that executes commands in order. The real qemu-ga cannot be used here:
  * it would freeze the file systems of the machine that runs the tests.
  */
-final class ScriptedAgent implements AutoCloseable {
+public final class ScriptedAgent implements AutoCloseable {
   /** The freezes and thaws received so far. */
-  final List<String> commands = new CopyOnWriteArrayList<>();
+  public final List<String> commands = new CopyOnWriteArrayList<>();
 
   /** Changed by freeze and thaw, and by tests that start with a frozen guest. */
-  volatile boolean frozen;
+  public volatile boolean frozen;
 
   /** A freeze takes effect only when this is open; tests replace it to delay one. */
-  volatile CountDownLatch freezeGate = new CountDownLatch(0);
+  public volatile CountDownLatch freezeGate = new CountDownLatch(0);
 
   /** Set by tests: a freeze takes effect but is not answered. */
-  volatile boolean losesFreezeAnswer;
+  public volatile boolean losesFreezeAnswer;
 
   /** Set by tests: a thaw fails. */
-  volatile boolean refusesThaw;
+  public volatile boolean refusesThaw;
 
   /** Set by tests: what guest-shutdown does, unless the guest is frozen. */
-  volatile Runnable onShutdown = () -> {};
+  public volatile Runnable onShutdown = () -> {};
 
   private final ServerSocketChannel server;
 
   /** Takes the place of the socket that QEMU listens on. */
-  ScriptedAgent(Path socket) throws IOException {
+  public ScriptedAgent(Path socket) throws IOException {
     Files.deleteIfExists(socket);
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(socket));

@@ -6,8 +6,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Assumptions;
-import org.quorate.guest.files.ConfigStore;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -17,21 +18,22 @@ import org.quorate.storage.node.Storages;
  * A node with the storages {@code store} and {@code other}, and {@code sharing}, of a type whose
  * files share blocks, whose guests do not run.
  */
-final class StoppedGuests {
-  static final NodeName NODE = new NodeName("node1");
+public final class StoppedGuests {
+  public static final NodeName NODE = new NodeName("node1");
 
-  final Guests guests;
+  public final Guests guests;
   private final Path dir;
   private final BiFunction<Path, NodeName, ConfigStore> stores;
 
-  StoppedGuests(Path dir) throws IOException {
+  public StoppedGuests(Path dir) throws IOException {
     this(dir, ConfigStore::new);
   }
 
   /**
    * @param stores makes what reads and writes the configurations
    */
-  StoppedGuests(Path dir, BiFunction<Path, NodeName, ConfigStore> stores) throws IOException {
+  public StoppedGuests(Path dir, BiFunction<Path, NodeName, ConfigStore> stores)
+      throws IOException {
     Assumptions.assumeTrue(Files.isExecutable(TestedQemu.BINARY), "qemu-system-x86 is missing");
     this.dir = dir;
     this.stores = stores;
@@ -46,12 +48,12 @@ final class StoppedGuests {
     return "dir: " + name + "\n\tpath " + dir.resolve(name) + "\n\tcontent images,iso,import\n\n";
   }
 
-  void create(VmId vmid, Map<String, String> options) throws Exception {
+  public void create(VmId vmid, Map<String, String> options) throws Exception {
     guests.create(vmid, options, Progress.SILENT);
   }
 
   /** What operations on its guests work with. */
-  Workplace at() {
+  public Workplace at() {
     Workplace at =
         Workplace.of(
             TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run")),
@@ -70,7 +72,7 @@ final class StoppedGuests {
   }
 
   /** The guest's configuration file. */
-  Path file(VmId vmid) {
+  public Path file(VmId vmid) {
     return dir.resolve("pve/nodes/node1/qemu-server/" + vmid + ".conf");
   }
 }

@@ -4,18 +4,18 @@ import java.nio.file.Path;
 import org.quorate.model.NodeName;
 
 /** The QEMU that the tests run: the system's, or the one that the property {@code qemu} names. */
-final class TestedQemu {
-  static final Path SYSTEMS = GuestSettings.of(new NodeName("any")).qemu();
-  static final Path BINARY = Path.of(System.getProperty("qemu", SYSTEMS.toString()));
+public final class TestedQemu {
+  public static final Path SYSTEMS = GuestSettings.of(new NodeName("any")).qemu();
+  public static final Path BINARY = Path.of(System.getProperty("qemu", SYSTEMS.toString()));
 
   private TestedQemu() {}
 
   /** A node's settings with it. */
-  static GuestSettings settings(NodeName node, Path pve, Path run) {
+  public static GuestSettings settings(NodeName node, Path pve, Path run) {
     return settings(node, pve, run, BINARY);
   }
 
-  static GuestSettings settings(NodeName node, Path pve, Path run, Path binary) {
+  public static GuestSettings settings(NodeName node, Path pve, Path run, Path binary) {
     GuestSettings usual = GuestSettings.of(node, pve, run);
     return new GuestSettings(
         usual.node(),

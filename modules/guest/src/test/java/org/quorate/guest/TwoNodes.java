@@ -19,17 +19,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.StreamOptions;
-import org.quorate.guest.migration.Terms;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.FoundVolume;
-import org.quorate.guest.migration.nodes.Room;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.start.StartObstacle;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -37,32 +38,33 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /** Two nodes on one machine, and a guest that runs on the first. */
-abstract class TwoNodes {
-  static final VmId VM = new VmId(100);
-  static final NodeName NODE1 = new NodeName("node1");
-  static final NodeName NODE2 = new NodeName("node2");
+public abstract class TwoNodes {
+  public static final VmId VM = new VmId(100);
+  public static final NodeName NODE1 = new NodeName("node1");
+  public static final NodeName NODE2 = new NodeName("node2");
 
   /** Only keeps replicas. */
-  static final NodeName NODE3 = new NodeName("node3");
+  public static final NodeName NODE3 = new NodeName("node3");
 
   /** The host of bin/test-storages is emulated. */
-  static final Duration LIMIT = Duration.ofMinutes(Boolean.getBoolean("quorate.test.host") ? 5 : 1);
+  public static final Duration LIMIT =
+      Duration.ofMinutes(Boolean.getBoolean("quorate.test.host") ? 5 : 1);
 
-  static final Terms TERMS = new Terms(0, 100, Optional.empty());
+  public static final MigrationOptions TERMS = new MigrationOptions(0, 100, Optional.empty());
 
   /** A node tidies up after a guest that ended, also while the test's files are being removed. */
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
-  Path dir;
+  public Path dir;
 
-  Guests source;
-  Guests destination;
+  public Guests source;
+  public Guests destination;
   private Guests third;
-  final Set<NodeName> offline = new HashSet<>();
-  boolean quorate = true;
-  final AtomicReference<Target> way = new AtomicReference<>();
-  final List<String> log = new ArrayList<>();
+  public final Set<NodeName> offline = new HashSet<>();
+  public boolean quorate = true;
+  public final AtomicReference<Target> way = new AtomicReference<>();
+  public final List<String> log = new ArrayList<>();
 
-  final Progress progress =
+  public final Progress progress =
       new Progress() {
         @Override
         public void line(String text) {
@@ -76,7 +78,7 @@ abstract class TwoNodes {
       };
 
   @BeforeEach
-  void twoNodes() throws Exception {
+  public void twoNodes() throws Exception {
     Files.createDirectories(dir.resolve("store"));
     for (NodeName node : List.of(NODE1, NODE2, NODE3)) {
       Files.createDirectories(dir.resolve("pve/nodes/" + node + "/qemu-server"));
@@ -98,18 +100,18 @@ abstract class TwoNodes {
     source.start(VM, false, Progress.SILENT);
   }
 
-  Guests guests(NodeName node) {
+  public Guests guests(NodeName node) {
     if (node.equals(NODE3) && third == null) {
       third = node(NODE3, "run3");
     }
     return node.equals(NODE3) ? third : node.equals(NODE1) ? source : destination;
   }
 
-  Guests node(NodeName node, String run) {
+  public Guests node(NodeName node, String run) {
     return node(node, run, TestedQemu.BINARY);
   }
 
-  Guests node(NodeName node, String run, Path qemu) {
+  public Guests node(NodeName node, String run, Path qemu) {
     return new Guests(
         TestedQemu.settings(node, dir.resolve("pve"), dir.resolve(run), qemu),
         new Storages(dir.resolve("pve/" + node + ".cfg"), node),
@@ -144,7 +146,7 @@ abstract class TwoNodes {
   }
 
   /** The calls between nodes without a network. */
-  record Direct(Guests there) implements Target {
+  public record Direct(Guests there) implements Target {
     @Override
     public List<String> obstacles(VmId vmid, boolean running) throws IOException {
       return surely(() -> there.obstacles(vmid, running));
@@ -167,7 +169,8 @@ abstract class TwoNodes {
     }
 
     @Override
-    public void makeRoom(Migration migration, SortedMap<String, Room> rooms) throws IOException {
+    public void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+        throws IOException {
       surely(
           () -> {
             there.migrations().makeRoom(migration, rooms);
@@ -215,12 +218,12 @@ abstract class TwoNodes {
   }
 
   /** The way to the target, with something that happens at a moment. */
-  static class Disturbed implements Target {
+  public static class Disturbed implements Target {
     private final Target way;
     private final Runnable prepared;
     private final Runnable resuming;
 
-    Disturbed(Target way, Runnable prepared, Runnable resuming) {
+    public Disturbed(Target way, Runnable prepared, Runnable resuming) {
       this.way = way;
       this.prepared = prepared;
       this.resuming = resuming;
@@ -235,7 +238,8 @@ abstract class TwoNodes {
     }
 
     @Override
-    public void makeRoom(Migration migration, SortedMap<String, Room> rooms) throws IOException {
+    public void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+        throws IOException {
       way.makeRoom(migration, rooms);
     }
 
@@ -262,7 +266,7 @@ abstract class TwoNodes {
   }
 
   @AfterEach
-  void nothingIsLeftRunning() throws Exception {
+  public void nothingIsLeftRunning() throws Exception {
     for (Guests guests : List.of(source, destination)) {
       NodeName owner = guests.everywhere().get(VM);
       boolean ours = owner != null && owner.equals(NODE1) == guests.equals(source);
@@ -272,7 +276,7 @@ abstract class TwoNodes {
     }
   }
 
-  static String state(Guests node) throws Exception {
+  public static String state(Guests node) throws Exception {
     return node.status(VM).run().map(GuestStatus.Run::qmpStatus).orElse("stopped");
   }
 }

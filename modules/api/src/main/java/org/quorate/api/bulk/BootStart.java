@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.quorate.api.ApiException;
-import org.quorate.guest.start.BootQueue;
+import org.quorate.guest.BootQueue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.qemu.GuestRights;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
 /**

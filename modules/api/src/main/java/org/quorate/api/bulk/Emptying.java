@@ -11,13 +11,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.quorate.api.ha.HaRequests;
-import org.quorate.guest.Guests;
-import org.quorate.guest.MigrationConditions;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.config.Startup;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.TargetStorages;
-import org.quorate.guest.migration.Terms;
+import org.quorate.guest.migration.check.MigrationPreconditions;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -78,9 +78,9 @@ final class Emptying {
         log.line("VM " + vmid + ": HA is asked to move it to node '" + to + "'");
         return true;
       }
-      Terms usual = Terms.of(-1, Optional.empty(), config, datacenter.get());
-      MigrationConditions conditions = guests.migrationConditions();
-      Terms terms =
+      MigrationOptions usual = MigrationOptions.of(-1, Optional.empty(), config, datacenter.get());
+      MigrationPreconditions conditions = guests.migrationConditions();
+      MigrationOptions terms =
           copies && conditions.needsCopies(vmid, config, to, TargetStorages.SAME)
               ? usual.withLocalDisks()
               : usual;

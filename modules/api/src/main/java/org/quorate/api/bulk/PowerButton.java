@@ -2,7 +2,7 @@ package org.quorate.api.bulk;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;

@@ -161,7 +161,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.Watch;
 import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.ha.watchdog.Protection;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.quorate.guest.GuestCables;
+import org.quorate.guest.runtime.NicReconnect;
 import org.quorate.model.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,11 +26,11 @@ final class GuestNetwork implements Progress {
   }
 
   /** Watches until the thread is interrupted. */
-  Thread watch(GuestCables cables) {
+  Thread watch(NicReconnect cables) {
     return Thread.ofPlatform().daemon().name("guest-network").start(() -> run(cables));
   }
 
-  private void run(GuestCables cables) {
+  private void run(NicReconnect cables) {
     Polling.every(PERIOD, "cannot check the guests' network", () -> cables.poll(this));
   }
 

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.quorate.api.overview.GuestStates;
 import org.quorate.api.rrd.files.FigureHistory;
 import org.quorate.clusterfs.client.status.GuestState;
-import org.quorate.guest.Findings;
 import org.quorate.guest.GuestStatus;
-import org.quorate.guest.Guests;
+import org.quorate.guest.RecoveryListener;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -27,12 +27,12 @@ final class LocalGuests implements GuestStates {
 
   private final Guests guests;
   private final FigureHistory history;
-  private final Findings findings;
+  private final RecoveryListener findings;
 
   /**
    * @param findings hears what became of the work of the daemon before
    */
-  LocalGuests(Guests guests, FigureHistory history, Findings findings) {
+  LocalGuests(Guests guests, FigureHistory history, RecoveryListener findings) {
     this.guests = guests;
     this.history = history;
     this.findings = findings;

@@ -3,14 +3,14 @@ package org.quorate.api.daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.quorate.guest.Standstill;
-import org.quorate.guest.Standstills;
+import org.quorate.guest.monitor.PauseState;
+import org.quorate.guest.monitor.PauseTracker;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Watches for paused and halted guests, and reports them to the cluster log and all nodes. */
-final class PausedGuests implements Standstills.Listener {
+final class PausedGuests implements PauseTracker.Listener {
   /** Each round costs one short QMP connection for each running guest. */
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
@@ -32,14 +32,14 @@ final class PausedGuests implements Standstills.Listener {
    *
    * @param changed publishes this node's state
    */
-  Thread watch(Standstills standstills, Runnable changed) {
+  Thread watch(PauseTracker standstills, Runnable changed) {
     return Thread.ofPlatform()
         .daemon()
         .name("paused-guests")
         .start(() -> run(standstills, changed));
   }
 
-  private void run(Standstills standstills, Runnable changed) {
+  private void run(PauseTracker standstills, Runnable changed) {
     try {
       while (true) {
         try {
@@ -57,7 +57,7 @@ final class PausedGuests implements Standstills.Listener {
   }
 
   @Override
-  public void failed(VmId vmid, Standstill standstill) {
+  public void failed(VmId vmid, PauseState standstill) {
     String text = "VM " + vmid + ": " + standstill.reason();
     LOG.error("{}", text);
     errors.accept(text);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.quorate.guest.RunningMachines;
+import org.quorate.guest.monitor.MachineControl;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
@@ -22,7 +22,7 @@ final class SharedMemory {
    *
    * @param nodeConfig the node's options in /etc/pve
    */
-  static Thread watch(RunningMachines machines, Path nodeConfig) {
+  static Thread watch(MachineControl machines, Path nodeConfig) {
     return Thread.ofVirtual()
         .name("memory")
         .start(

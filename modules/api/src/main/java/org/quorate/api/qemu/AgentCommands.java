@@ -15,9 +15,9 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.Guests;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.agent.GuestAgent;
+import org.quorate.guest.vm.Guests;
 
 /** What the program in a guest does when asked: tell of it, run commands, carry files. */
 final class AgentCommands {

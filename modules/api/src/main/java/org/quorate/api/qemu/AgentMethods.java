@@ -11,8 +11,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.Guests;
 import org.quorate.guest.agent.AgentChannel;
+import org.quorate.guest.vm.Guests;
 
 /** The program in a guest that speaks for it. */
 final class AgentMethods {

@@ -16,8 +16,8 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.GuestView;
 import org.quorate.api.rights.VolumeRights;
-import org.quorate.guest.CloudInit;
-import org.quorate.guest.Guests;
+import org.quorate.guest.cloudinit.CloudInit;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.VolumeId;
 

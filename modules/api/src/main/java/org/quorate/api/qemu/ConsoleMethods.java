@@ -15,7 +15,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.console.Consoles;
 import org.quorate.api.console.Shown;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
 /** A guest's screen and serial ports: a ticket first, then the WebSocket that it opens. */

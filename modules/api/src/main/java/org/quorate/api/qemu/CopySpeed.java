@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.StorageId;
 
 /**

@@ -11,9 +11,9 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.Guests;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 
 /** {@code …/feature}: what clients ask before they offer a button. */

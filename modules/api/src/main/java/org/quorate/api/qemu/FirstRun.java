@@ -5,7 +5,7 @@ import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.ha.HaRequests;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;

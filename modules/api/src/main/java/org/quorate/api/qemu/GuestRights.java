@@ -5,9 +5,9 @@ import java.util.Optional;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights;
-import org.quorate.guest.Guests;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.TargetStorages;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 

@@ -16,8 +16,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.Guests;
-import org.quorate.guest.Preview;
+import org.quorate.guest.launch.CommandPreview;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.StorageId;
 
 /** A guest's machine as its QEMU shows it: paused, typed at, asked by its monitor. */
@@ -131,7 +131,7 @@ final class MachineMethods {
   }
 
   private Object command(Call call) throws IOException, InterruptedException {
-    Preview preview = guests.preview(call.vmid());
+    CommandPreview preview = guests.preview(call.vmid());
     return call.flag("missing", false)
         ? Map.of("words", preview.words(), "missing", preview.missing())
         : preview.words();

@@ -17,15 +17,15 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
-import org.quorate.guest.Guests;
-import org.quorate.guest.MigrationConditions;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Forecast;
+import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.TargetStorages;
-import org.quorate.guest.migration.Terms;
+import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.nodes.Network;
 import org.quorate.guest.qemu.CpuBaseline;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -188,9 +188,10 @@ final class MigrateMethods {
           "VM " + vmid + " is running: use --online to move it while it runs, or shut it down");
     }
     boolean copied = localDisks || isReplicated(vmid, config, target);
-    Terms wanted = terms(call, config);
-    Terms whole = copied ? wanted.withLocalDisks(storages) : wanted;
-    Terms terms = running && call.flag("post-copy", false) ? whole.withPostCopy() : whole;
+    MigrationOptions wanted = terms(call, config);
+    MigrationOptions whole = copied ? wanted.withLocalDisks(storages) : wanted;
+    MigrationOptions terms =
+        running && call.flag("post-copy", false) ? whole.withPostCopy() : whole;
     if (running) {
       guests.migrationConditions().check(vmid, target, ignoreLock, terms);
     }
@@ -212,7 +213,7 @@ final class MigrateMethods {
    */
   private void requireMayChoose(Call call) {
     boolean insecure = call.optional(TYPE).filter("insecure"::equals).isPresent();
-    if (insecure && !Terms.isInsecure(datacenter.get())) {
+    if (insecure && !MigrationOptions.isInsecure(datacenter.get())) {
       throw ApiException.parameter(
           TYPE,
           "Only root may send the memory without encryption: set 'migration: type=insecure' in"
@@ -226,7 +227,7 @@ final class MigrateMethods {
 
   /** The order to the HA manager has no place for these. */
   private void refuseOwnTerms(Call call, VmId vmid) {
-    String set = Terms.isInsecure(datacenter.get()) ? "insecure" : "secure";
+    String set = MigrationOptions.isInsecure(datacenter.get()) ? "insecure" : "secure";
     for (String option :
         List.of("bwlimit", "migration_network", TYPE, "compressed", "auto-converge", "post-copy")) {
       boolean same = option.equals(TYPE) && call.optional(TYPE).equals(Optional.of(set));
@@ -254,7 +255,7 @@ final class MigrateMethods {
   private void move(
       VmId vmid,
       NodeName target,
-      Terms terms,
+      MigrationOptions terms,
       boolean ignoreLock,
       boolean fromHa,
       boolean localDisks,
@@ -275,14 +276,14 @@ final class MigrateMethods {
 
   /** Whether the target has all of the disks that only this node has, but for their changes. */
   private boolean isReplicated(VmId vmid, VmConfig config, NodeName target) throws IOException {
-    MigrationConditions conditions = guests.migrationConditions();
+    MigrationPreconditions conditions = guests.migrationConditions();
     return conditions.syncsReplica(vmid, config, target)
         && conditions.obstacles(vmid, config, target).isEmpty();
   }
 
-  private Terms terms(Call call, VmConfig config) {
-    Terms terms =
-        Terms.of(
+  private MigrationOptions terms(Call call, VmConfig config) {
+    MigrationOptions terms =
+        MigrationOptions.of(
             call.integer("bwlimit", -1),
             call.optional("migration_network"),
             config,
@@ -297,7 +298,8 @@ final class MigrateMethods {
   private Object forecast(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     long limit =
-        Terms.of(-1, Optional.empty(), guests.config(vmid), datacenter.get()).bytesPerSecond();
+        MigrationOptions.of(-1, Optional.empty(), guests.config(vmid), datacenter.get())
+            .bytesPerSecond();
     Map<String, Long> speeds = new LinkedHashMap<>();
     if (limit > 0) {
       speeds.put("the limit of " + limit / 1024 + " KiB/s", limit);
@@ -320,7 +322,7 @@ final class MigrateMethods {
   private Object preconditions(Call call) throws IOException {
     VmId vmid = call.vmid();
     VmConfig config = guests.config(vmid);
-    MigrationConditions conditions = guests.migrationConditions();
+    MigrationPreconditions conditions = guests.migrationConditions();
     List<String> allowed = new ArrayList<>();
     Map<String, Object> refused = new TreeMap<>();
     for (NodeName node : conditions.others()) {

@@ -5,15 +5,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.api.ha.Evacuation;
-import org.quorate.guest.MigrationConditions;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
 /** What a migration would refuse about a VM's disks and devices, also for one of another node. */
-public record MigrationObstacles(MigrationConditions conditions) implements Evacuation.Obstacles {
+public record MigrationObstacles(MigrationPreconditions conditions)
+    implements Evacuation.Obstacles {
   @Override
   public List<String> of(ServiceId sid, String config, NodeName target) throws IOException {
     if (!sid.type().equals("vm")) {

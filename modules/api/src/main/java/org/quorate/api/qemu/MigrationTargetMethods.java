@@ -17,16 +17,16 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.Guests;
-import org.quorate.guest.LiveMigration;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
-import org.quorate.guest.migration.nodes.Room;
+import org.quorate.guest.migration.live.LiveMigration;
+import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.qemu.Arrangement;
 import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -154,7 +154,7 @@ final class MigrationTargetMethods {
 
   private @Nullable Object makeRoom(Call call) throws IOException, InterruptedException {
     Map<String, String> storages = byDisk("storages", call.optional("storages").orElse(""));
-    TreeMap<String, Room> rooms = new TreeMap<>();
+    TreeMap<String, DiskRequest> rooms = new TreeMap<>();
     byDisk("disks", call.string("disks"))
         .forEach(
             (disk, bytes) -> {
@@ -162,7 +162,7 @@ final class MigrationTargetMethods {
                 throw ApiException.parameter("disks", "'" + bytes + "' is no number of bytes.");
               }
               Optional<StorageId> to = Optional.ofNullable(storages.get(disk)).map(StorageId::new);
-              rooms.put(disk, new Room(Long.parseLong(bytes), to));
+              rooms.put(disk, new DiskRequest(Long.parseLong(bytes), to));
             });
     migrations.makeRoom(migration(call), rooms);
     return null;

@@ -14,9 +14,9 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.HaRequests;
-import org.quorate.guest.Guests;
-import org.quorate.guest.OnceOnly;
-import org.quorate.guest.StartCheck;
+import org.quorate.guest.lifecycle.StartCheck;
+import org.quorate.guest.lifecycle.StartOverrides;
+import org.quorate.guest.vm.Guests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -165,9 +165,9 @@ final class PowerMethods {
       throw ApiException.parameter("recovered", "Only the HA manager may use this option.");
     }
     guests.config(vmid);
-    OnceOnly once = new OnceOnly(call.optional(MACHINE), call.optional(FORCE_CPU));
+    StartOverrides once = new StartOverrides(call.optional(MACHINE), call.optional(FORCE_CPU));
     if (forHa(vmid, fromHa)) {
-      if (!once.equals(OnceOnly.NOTHING)) {
+      if (!once.equals(StartOverrides.NOTHING)) {
         throw ApiException.failed(
             "HA starts VM "
                 + vmid

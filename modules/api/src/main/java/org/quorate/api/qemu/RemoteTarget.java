@@ -20,8 +20,8 @@ import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.FoundVolume;
-import org.quorate.guest.migration.nodes.Room;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.qemu.Arrangement;
@@ -186,7 +186,8 @@ final class RemoteTarget implements Target {
   }
 
   @Override
-  public void makeRoom(Migration migration, SortedMap<String, Room> rooms) throws IOException {
+  public void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+      throws IOException {
     if (!rooms.isEmpty()) {
       Map<String, String> parameters = new LinkedHashMap<>();
       parameters.put("source", migration.source().value());
@@ -200,7 +201,7 @@ final class RemoteTarget implements Target {
   }
 
   private static String joined(
-      SortedMap<String, Room> rooms, Function<Room, Optional<String>> part) {
+      SortedMap<String, DiskRequest> rooms, Function<DiskRequest, Optional<String>> part) {
     return rooms.entrySet().stream()
         .flatMap(disk -> part.apply(disk.getValue()).map(one -> disk.getKey() + "=" + one).stream())
         .collect(Collectors.joining(","));

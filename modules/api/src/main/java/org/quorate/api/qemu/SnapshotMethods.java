@@ -15,8 +15,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.Guests;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
 

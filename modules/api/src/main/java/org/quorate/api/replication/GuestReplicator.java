@@ -3,9 +3,9 @@ package org.quorate.api.replication;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.quorate.guest.Replication;
-import org.quorate.guest.migration.Terms;
+import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.source.Replication;
 import org.quorate.model.Progress;
 import org.quorate.model.replication.ReplicationJob;
 
@@ -31,7 +31,7 @@ public final class GuestReplicator implements Replicator {
             job.number(),
             job.target(),
             job.bytesPerSecond(),
-            Terms.network(datacenter.get(), "replication"),
+            MigrationOptions.network(datacenter.get(), "replication"),
             progress)
         .map(Point::seconds);
   }

@@ -15,12 +15,12 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.Replication;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.nodes.Arrival;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.source.Replication;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 

@@ -46,7 +46,7 @@ import org.quorate.api.storage.StorageFile;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.Place;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;

@@ -11,7 +11,7 @@ import org.quorate.clusterfs.sqlite.SqliteStore;
 import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.storage.node.Storages;
 import tools.jackson.databind.JsonNode;

@@ -24,7 +24,7 @@ import org.quorate.api.rest.TestNode;
 import org.quorate.api.rrd.files.FigureHistory;
 import org.quorate.api.rrd.files.GuestFigures;
 import org.quorate.api.rrd.files.RrdMethods;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import tools.jackson.databind.JsonNode;

@@ -2,7 +2,7 @@ package org.quorate.api.replication;
 
 import java.io.IOException;
 import java.util.function.Predicate;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.config.Section;
 
 /** Does on the caller's thread what the timer of {@link ReplicationJobs} does in the background. */

@@ -50,7 +50,7 @@ import org.quorate.api.qemu.ConsoleMethods;
 import org.quorate.api.reserve.Reserves;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;

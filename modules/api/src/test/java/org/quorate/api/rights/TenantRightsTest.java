@@ -39,7 +39,7 @@ import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageFile;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.FileLock;

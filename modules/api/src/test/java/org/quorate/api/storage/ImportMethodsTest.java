@@ -19,7 +19,7 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.Guests;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;

@@ -73,7 +73,7 @@ public final class Bitmaps {
     try {
       blocks.execute("block-dirty-bitmap-remove", Map.of("node", node, "name", name));
     } catch (QmpException refused) {
-      if (!Moment.readOnlyNodes(blocks).contains(node)) {
+      if (!PointInTimeView.readOnlyNodes(blocks).contains(node)) {
         throw refused;
       }
     }

@@ -56,9 +56,9 @@ final class FleecingImages {
   }
 
   /** Creates the images and watches the free space until {@link #stopWatching}. */
-  void create(Map<String, Moment.Drive> drives) throws IOException, InterruptedException {
+  void create(Map<String, PointInTimeView.Drive> drives) throws IOException, InterruptedException {
     Map<FileStore, Map<String, Long>> byFileSystem = new HashMap<>();
-    for (Map.Entry<String, Moment.Drive> drive : drives.entrySet()) {
+    for (Map.Entry<String, PointInTimeView.Drive> drive : drives.entrySet()) {
       Path directory = drive.getValue().aside().toAbsolutePath().resolveSibling("");
       FileStore store = Files.getFileStore(directory);
       byFileSystem
@@ -72,7 +72,7 @@ final class FleecingImages {
       Set<String> keys = group.getValue().keySet();
       Map<String, Long> limits =
           FleecingSpace.limits(group.getValue(), store.getUsableSpace(), store.getTotalSpace());
-      for (Map.Entry<String, Moment.Drive> drive : drives.entrySet()) {
+      for (Map.Entry<String, PointInTimeView.Drive> drive : drives.entrySet()) {
         if (keys.contains(drive.getKey())) {
           create(drive.getKey(), drive.getValue(), Optional.ofNullable(limits.get(drive.getKey())));
         }
@@ -82,7 +82,7 @@ final class FleecingImages {
     }
   }
 
-  private void create(String key, Moment.Drive drive, Optional<Long> limit)
+  private void create(String key, PointInTimeView.Drive drive, Optional<Long> limit)
       throws IOException, InterruptedException {
     String path = drive.aside().toString();
     Program.Result made =

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.quorate.guest.ConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -43,11 +44,11 @@ public final class ReplicaCatalogs {
   private final ReentrantLock lock = new ReentrantLock();
 
   /** A change of a guest's configuration file. */
-  interface ConfigWrite {
+  public interface ConfigWrite {
     void run() throws IOException;
   }
 
-  ReplicaCatalogs(Path nodes, NodeName node) {
+  public ReplicaCatalogs(Path nodes, NodeName node) {
     this.etcPve = nodes.toAbsolutePath().resolveSibling("");
     this.node = node;
     this.notes = new CleanupNotes(nodes);
@@ -136,7 +137,7 @@ public final class ReplicaCatalogs {
   }
 
   /** Ends the identities that a new configuration ends, then writes it. */
-  void replacing(VmId vmid, String config, ConfigWrite write) throws IOException {
+  public void replacing(VmId vmid, String config, ConfigWrite write) throws IOException {
     if (!isReplicated(vmid)) {
       write.run();
       return;
@@ -150,7 +151,7 @@ public final class ReplicaCatalogs {
   }
 
   /** Runs a change of a configuration file that no change of its catalog may overlap. */
-  void exclusively(ConfigWrite write) throws IOException {
+  public void exclusively(ConfigWrite write) throws IOException {
     lock.lock();
     try {
       write.run();
@@ -160,7 +161,7 @@ public final class ReplicaCatalogs {
   }
 
   /** Ends a guest's identity: its replicas become obsolete, and their nodes get a note of that. */
-  void retire(VmId vmid) throws IOException {
+  public void retire(VmId vmid) throws IOException {
     if (!isReplicated(vmid)) {
       return;
     }

@@ -44,7 +44,7 @@ public final class OwnScope {
   /**
    * @param now makes the unit's name unique: a guest that ended may leave its scope for a moment
    */
-  static List<String> argv(
+  public static List<String> argv(
       VmId vmid, List<String> properties, List<String> argv, boolean systemd, long now) {
     if (!systemd) {
       return argv;

@@ -43,15 +43,16 @@ class ValuesTest {
   void theAdministratorsWordComesBeforeTheGuestsAndTheDatacenters() {
     VmConfig plain = VmConfig.empty();
     VmConfig tuned = plain.with("migrate_speed", "10").with("migrate_downtime", "0.5");
-    assertThat(Terms.of(-1, Optional.empty(), plain, ""))
-        .isEqualTo(new Terms(0, 100, Optional.empty()));
-    assertThat(Terms.of(-1, Optional.empty(), plain, DATACENTER))
-        .isEqualTo(new Terms(2048 * 1024, 100, Optional.of("10.0.0.0/24")));
-    assertThat(Terms.of(-1, Optional.empty(), tuned, DATACENTER))
-        .isEqualTo(new Terms(10 << 20, 500, Optional.of("10.0.0.0/24")));
-    assertThat(Terms.of(512, Optional.of("10.1.0.0/16"), tuned, DATACENTER))
-        .isEqualTo(new Terms(512 * 1024, 500, Optional.of("10.1.0.0/16")));
-    assertThatThrownBy(() -> Terms.of(-1, Optional.empty(), plain, "bwlimit: migration=fast\n"))
+    assertThat(MigrationOptions.of(-1, Optional.empty(), plain, ""))
+        .isEqualTo(new MigrationOptions(0, 100, Optional.empty()));
+    assertThat(MigrationOptions.of(-1, Optional.empty(), plain, DATACENTER))
+        .isEqualTo(new MigrationOptions(2048 * 1024, 100, Optional.of("10.0.0.0/24")));
+    assertThat(MigrationOptions.of(-1, Optional.empty(), tuned, DATACENTER))
+        .isEqualTo(new MigrationOptions(10 << 20, 500, Optional.of("10.0.0.0/24")));
+    assertThat(MigrationOptions.of(512, Optional.of("10.1.0.0/16"), tuned, DATACENTER))
+        .isEqualTo(new MigrationOptions(512 * 1024, 500, Optional.of("10.1.0.0/16")));
+    assertThatThrownBy(
+            () -> MigrationOptions.of(-1, Optional.empty(), plain, "bwlimit: migration=fast\n"))
         .isInstanceOf(InvalidInput.class)
         .hasMessage("bwlimit 'fast' is not a number");
   }
@@ -60,11 +61,12 @@ class ValuesTest {
   void theMemoryIsEncryptedUnlessTheClusterSaysOtherwise() {
     for (String secure :
         List.of("", DATACENTER, "migration: secure\n", "migration: type=secure\n")) {
-      assertThat(Terms.of(-1, Optional.empty(), VmConfig.empty(), secure).encrypted()).isTrue();
+      assertThat(MigrationOptions.of(-1, Optional.empty(), VmConfig.empty(), secure).encrypted())
+          .isTrue();
     }
     for (String plain :
         List.of("migration: insecure\n", "migration: network=10.0.0.0/24,type=insecure\n")) {
-      Terms terms = Terms.of(-1, Optional.empty(), VmConfig.empty(), plain);
+      MigrationOptions terms = MigrationOptions.of(-1, Optional.empty(), VmConfig.empty(), plain);
       assertThat(terms.encrypted()).isFalse();
       assertThat(terms.withLocalDisks().sending(true, false).stream().encrypted()).isFalse();
     }
@@ -90,10 +92,10 @@ class ValuesTest {
 
   @Test
   void aBusyGuestMayStandStillLongerAfterManyRounds() {
-    Terms terms = new Terms(0, 100, Optional.empty());
+    MigrationOptions terms = new MigrationOptions(0, 100, Optional.empty());
     assertThat(List.of(0L, 4L, 5L, 10L, 1_000L).stream().map(terms::downtimeMs))
-        .containsExactly(100, 100, 200, 400, Terms.DOWNTIME_MAX_MS);
-    assertThat(new Terms(0, 2_000, Optional.empty()).downtimeMs(1_000)).isEqualTo(2_000);
+        .containsExactly(100, 100, 200, 400, MigrationOptions.DOWNTIME_MAX_MS);
+    assertThat(new MigrationOptions(0, 2_000, Optional.empty()).downtimeMs(1_000)).isEqualTo(2_000);
   }
 
   @Test
@@ -128,7 +130,9 @@ class ValuesTest {
   @Property
   void anyDatacenterTextIsReadOrRefused(@ForAll String text) {
     try {
-      assertThat(Terms.of(-1, Optional.empty(), VmConfig.empty(), "bwlimit: " + text).downtimeMs())
+      assertThat(
+              MigrationOptions.of(-1, Optional.empty(), VmConfig.empty(), "bwlimit: " + text)
+                  .downtimeMs())
           .isEqualTo(100);
     } catch (InvalidInput refused) {
       assertThat(refused).hasMessageMatching("(?s).+");

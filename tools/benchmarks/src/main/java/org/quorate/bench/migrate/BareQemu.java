@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.quorate.guest.migration.Terms;
+import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.lab.LabFailure;
@@ -27,7 +27,8 @@ import tools.jackson.databind.JsonNode;
 final class BareQemu implements Mover {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration MOVE_LIMIT = Duration.ofMinutes(5);
-  private static final Terms TERMS = new Terms(0, Terms.DOWNTIME_MS, Optional.empty());
+  private static final MigrationOptions TERMS =
+      new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
   private static final Duration POLL = Duration.ofMillis(1);
   private static final String FILES = "/run/bare";
 

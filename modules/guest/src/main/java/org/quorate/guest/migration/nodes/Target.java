@@ -51,7 +51,8 @@ public interface Target {
    *
    * @param rooms what they need, by their option
    */
-  default void makeRoom(Migration migration, SortedMap<String, Room> rooms) throws IOException {
+  default void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+      throws IOException {
     throw new IOException("that node takes no disks of others");
   }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.quorate.guest.migration.Terms;
+import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.Transfer;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.tls.TlsDirectory;
@@ -43,7 +43,7 @@ public final class SendingQemu {
    * @param identity this node's key and certificate, to send over TLS to who shows the certificate
    *     of that node; QEMU has read them when this returns. Empty to send plain text
    */
-  public void prepare(NodeName target, Optional<TlsDirectory> identity, Terms terms)
+  public void prepare(NodeName target, Optional<TlsDirectory> identity, MigrationOptions terms)
       throws IOException, InterruptedException {
     if (identity.isPresent()) {
       identity.get().offer(qmp, TLS, "client");
@@ -171,7 +171,7 @@ public final class SendingQemu {
   }
 
   /** Reads an answer of {@code query-migrate}; numbers that are missing or wrong count as 0. */
-  static Transfer transfer(JsonNode answer) {
+  public static Transfer transfer(JsonNode answer) {
     JsonNode ram = answer.path("ram");
     return new Transfer(
         answer.path("status").asString("none"),

@@ -1,0 +1,97 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The guests that are still to be started after the host's boot, and why they wait. One file for
+ * each, below /run: it outlives a restart of the daemon, and not one of the host. An empty file
+ * says that the guest was started, stopped, moved or destroyed since the boot, which overrides
+ * {@code onboot} for good.
+ */
+public final class BootQueue {
+  private static final Logger log = LoggerFactory.getLogger(BootQueue.class);
+  private static final String REPORTED = ".reported";
+
+  /** Makes a look at a file and its change one step. */
+  private static final Object FILES = new Object();
+
+  private final Path directory;
+
+  /**
+   * @param run normally {@code /run/qemu-server}
+   */
+  public BootQueue(Path run) {
+    directory = run.resolveSibling("quorate").resolve("onboot");
+  }
+
+  private Path file(VmId vmid) {
+    return directory.resolve(vmid.toString());
+  }
+
+  /** Queues the guest or replaces its reason; nothing happens to one that was settled. */
+  public void put(VmId vmid, String reason) throws IOException {
+    synchronized (FILES) {
+      boolean changed = reason(vmid).filter(old -> !old.equals(reason)).isPresent();
+      if (changed || !Files.exists(file(vmid))) {
+        DurableFile.writeUnsynced(file(vmid), reason);
+      }
+    }
+  }
+
+  /**
+   * The guest is no longer to be started for this boot. It needs no free space in /run, and a
+   * failure is only logged: it must not keep a guest from being stopped.
+   */
+  public void settle(VmId vmid) {
+    synchronized (FILES) {
+      try {
+        Files.createDirectories(directory);
+        Files.write(file(vmid), new byte[0]);
+      } catch (IOException failed) {
+        log.warn("VM {}: cannot cancel its start after the boot: {}", vmid, failed.getMessage());
+      }
+    }
+  }
+
+  /** Why the guest waits; empty if it is not queued. */
+  public Optional<String> reason(VmId vmid) throws IOException {
+    try {
+      return Optional.of(ReadLimit.DEFAULT.readString(file(vmid))).filter(text -> !text.isEmpty());
+    } catch (NoSuchFileException notQueued) {
+      return Optional.empty();
+    }
+  }
+
+  /** The queued guests with their reasons. */
+  public SortedMap<VmId, String> waiting() throws IOException {
+    SortedMap<VmId, String> waiting = new TreeMap<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[1-9]*[0-9]")) {
+        for (Path file : files) {
+          if (Files.size(file) > 0) {
+            VmId vmid = VmId.parse(String.valueOf(file.getFileName()));
+            reason(vmid).ifPresent(reason -> waiting.put(vmid, reason));
+          }
+        }
+      }
+    }
+    return waiting;
+  }
+
+  /** True only at the first call for this guest since the boot. */
+  public boolean markReported(VmId vmid) throws IOException {
+    return directory.resolve(vmid + REPORTED).toFile().createNewFile();
+  }
+}

@@ -1,0 +1,52 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * A node's guests, each with the number of its configuration's last change, as the cluster file
+ * system counts them in {@code .version} and {@code .vmlist}: two files instead of one for each
+ * guest. Read before the configurations, the numbers never vouch for more than was read.
+ *
+ * @param start when the counting began; another one after a restart, when the numbers begin anew
+ */
+public record ConfigVersions(String start, SortedMap<VmId, Long> guests) {
+  private static final Pattern START = Pattern.compile("\"starttime\":\\s*(\\d+)");
+  private static final Pattern GUEST =
+      Pattern.compile(
+          "\"([1-9][0-9]{2,8})\":\\s*\\{\\s*\"node\":\\s*\"([^\"]*)\",\\s*\"type\":\\s*\"qemu\","
+              + "\\s*\"version\":\\s*([0-9]{1,18})\\s*}");
+
+  /**
+   * Empty where nobody counts, as in an ordinary directory.
+   *
+   * @param nodes normally {@code /etc/pve/nodes}
+   */
+  public static Optional<ConfigVersions> read(Path nodes, NodeName node) {
+    try {
+      Matcher start = START.matcher(ReadLimit.DEFAULT.readString(nodes.resolveSibling(".version")));
+      String list = ReadLimit.DEFAULT.readString(nodes.resolveSibling(".vmlist"));
+      if (!start.find() || !list.contains("\"ids\"")) {
+        return Optional.empty();
+      }
+      SortedMap<VmId, Long> guests = new TreeMap<>();
+      Matcher guest = GUEST.matcher(list);
+      while (guest.find()) {
+        if (guest.group(2).equals(node.value())) {
+          guests.put(VmId.parse(guest.group(1)), Long.parseLong(guest.group(3)));
+        }
+      }
+      return Optional.of(new ConfigVersions(start.group(1), guests));
+    } catch (IOException nobody) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.quorate.model.VmId;
+
+/**
+ * One operation at a time on one guest, on this node. A lock file keeps out another process too,
+ * such as a daemon that is still ending while its successor begins; the kernel frees it should its
+ * owner die.
+ */
+public final class GuestLocks {
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /** In one JVM a file lock cannot be held twice, so threads first take turns here. */
+  private static final Map<Path, ReentrantLock> TURNS = new ConcurrentHashMap<>();
+
+  /** The names of the threads that hold locks. */
+  private static final Map<Path, String> HOLDERS = new ConcurrentHashMap<>();
+
+  private final Path directory;
+
+  /** A held lock. */
+  public interface Held extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  public GuestLocks(Path directory) {
+    this.directory = directory.toAbsolutePath();
+  }
+
+  private Path file(VmId vmid) {
+    return directory.resolve(vmid + ".lock");
+  }
+
+  /** The name of the thread that holds the guest's lock, as far as this process knows. */
+  public Optional<String> holder(VmId vmid) {
+    return Optional.ofNullable(HOLDERS.get(file(vmid)));
+  }
+
+  /**
+   * Waits for the guest's lock; the same thread must not ask twice.
+   *
+   * @return null when the time is up: another operation is still at work
+   */
+  public @Nullable Held take(VmId vmid, Duration limit) throws IOException, InterruptedException {
+    Files.createDirectories(directory);
+    Path file = file(vmid);
+    ReentrantLock turn = TURNS.computeIfAbsent(file, path -> new ReentrantLock());
+    long end = System.nanoTime() + limit.toNanos();
+    if (!turn.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+      return null;
+    }
+    FileChannel channel = null;
+    boolean held = false;
+    try {
+      channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      FileLock lock = channel.tryLock();
+      while (lock == null && System.nanoTime() - end < 0) {
+        Thread.sleep(POLL);
+        lock = channel.tryLock();
+      }
+      held = lock != null;
+      if (!held) {
+        return null;
+      }
+      HOLDERS.put(file, Thread.currentThread().getName());
+      FileChannel open = channel;
+      return () -> {
+        HOLDERS.remove(file);
+        release(open, turn);
+      };
+    } finally {
+      if (!held) {
+        if (channel != null) {
+          channel.close();
+        }
+        turn.unlock();
+      }
+    }
+  }
+
+  private static void release(FileChannel channel, ReentrantLock turn) {
+    try {
+      channel.close();
+    } catch (IOException closed) {
+      throw new UncheckedIOException("releasing a guest's lock failed", closed);
+    } finally {
+      turn.unlock();
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/**
+ * The administrator's script of the option {@code hookscript}, run with the guest's number and the
+ * turn of its life as arguments. A guest that moves while it runs makes no such turn.
+ */
+public final class HookScript {
+  /** When it is run. */
+  public enum Turn {
+    PRE_START,
+    POST_START,
+    PRE_STOP,
+    POST_STOP;
+
+    String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /** A script that takes longer holds up recovery: it is ended. */
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final Storages storages;
+
+  public HookScript(Storages storages) {
+    this.storages = storages;
+  }
+
+  /**
+   * Runs the script if there is one.
+   *
+   * @throws IOException when it cannot be run or says no; only {@link Turn#PRE_START} heeds that
+   */
+  public void run(VmId vmid, VmConfig config, Turn turn, Progress progress)
+      throws IOException, InterruptedException {
+    Optional<String> volume = config.get("hookscript");
+    if (volume.isEmpty()) {
+      return;
+    }
+    Path script = storages.path(VolumeId.parse(volume.get()));
+    if (!Files.isExecutable(script)) {
+      throw new IOException(
+          "hookscript: '"
+              + script
+              + (Files.exists(script) ? "' is not executable: chmod +x it" : "' does not exist"));
+    }
+    Program.Result result =
+        Program.run(List.of(script.toString(), vmid.toString(), turn.word()), LIMIT);
+    result.output().lines().forEach(progress::line);
+    if (result.exitCode() != 0) {
+      String errors = result.errors().strip().replaceAll("\\s*\\R\\s*", "; ");
+      throw new IOException(
+          "hookscript '%s' ended with %d at %s%s"
+              .formatted(
+                  volume.get(),
+                  result.exitCode(),
+                  turn.word(),
+                  errors.isEmpty() ? "" : ": " + errors));
+    }
+  }
+
+  /** As {@link #run}; what goes wrong is told and changes nothing. */
+  public void tell(VmId vmid, VmConfig config, Turn turn, Progress progress)
+      throws InterruptedException {
+    try {
+      run(vmid, config, turn, progress);
+    } catch (IOException | InvalidInput failed) {
+      progress.warn(String.valueOf(failed.getMessage()));
+    }
+  }
+}

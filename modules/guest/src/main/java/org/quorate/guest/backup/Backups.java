@@ -1,0 +1,344 @@
+package org.quorate.guest.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.blocks.PackedCopy;
+import org.quorate.guest.blocks.PointInTimeView;
+import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.runtime.GuestFreeze;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
+import org.quorate.storage.BackupName;
+import org.quorate.storage.Content;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.archive.BackupArchive;
+import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.directory.Receiving;
+import org.quorate.storage.image.Image;
+import org.quorate.storage.node.VolumeChains;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Guests as files, made while they run. */
+public final class Backups {
+  private static final Logger log = LoggerFactory.getLogger(Backups.class);
+  public static final String LOCK = "backup";
+
+  /** Without quorum a configuration cannot be unlocked. */
+  private static final Duration AGAIN = Duration.ofSeconds(20);
+
+  /** The guest is paused while its EFI variables and TPM state, a few MiB, are copied. */
+  private static final Duration STATE_COPY_TIMEOUT = Duration.ofSeconds(30);
+
+  private final Workplace at;
+
+  public Backups(Workplace at) {
+    this.at = at;
+  }
+
+  /**
+   * How a backup shall be.
+   *
+   * @param compression {@code zstd} or {@code zlib}; empty for none
+   * @param bytesPerSecond at most; 0 for no limit
+   */
+  public record Wish(StorageId storage, String compression, long bytesPerSecond) {}
+
+  /** A disk that is saved. */
+  private record Disk(String key, Volume volume, Image image, boolean seen) {}
+
+  /**
+   * Saves a guest's configuration and disks as they are at one moment.
+   *
+   * @param now on this node's clock; names the backup
+   */
+  public VolumeId take(VmId vmid, Wish wish, LocalDateTime now, Progress progress)
+      throws IOException, InterruptedException {
+    DirectoryFiles files = at.storages().files(wish.storage());
+    VmConfig config = lock(vmid);
+    try {
+      String name = freeName(files, wish.storage(), vmid, now);
+      try (Receiving archive = files.receive(Content.BACKUP, name);
+          FileChannel channel =
+              FileChannel.open(archive.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        progress.line("creating archive '" + archive.id() + "'");
+        var writer = new BackupArchive.Writer(channel, now.toEpochSecond(ZoneOffset.UTC));
+        writer.config(saved(config));
+        save(vmid, config, wish, new Target(writer, archive.path(), files, name), progress);
+        writer.finish(BackupVerification.reporting("computing the digest of", progress));
+        archive.keep();
+        // Older backups may be pruned next, so the new name has to be durable too.
+        try (DurableWrites named =
+            DurableWrites.toNew(at.storages().path(archive.id()).toString())) {
+          named.confirm();
+        }
+        progress.line("archive file size: " + (channel.size() >> 20) + " MiB");
+        return archive.id();
+      }
+    } finally {
+      Whole.run(() -> unlock(vmid));
+    }
+  }
+
+  /** Names count seconds, and the clock can step back: a backup must not replace an earlier one. */
+  private static String freeName(
+      DirectoryFiles files, StorageId storage, VmId vmid, LocalDateTime now) throws IOException {
+    for (LocalDateTime time = now; ; time = time.plusSeconds(1)) {
+      String name = new BackupName("qemu", vmid, time) + ".tar";
+      if (files.find(new VolumeId(storage, Content.BACKUP.word() + "/" + name)).isEmpty()) {
+        return name;
+      }
+    }
+  }
+
+  private record Target(
+      BackupArchive.Writer writer, Path file, DirectoryFiles files, String name) {}
+
+  private VmConfig lock(VmId vmid) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      Workplace.requireUnlocked(vmid, config, false);
+      at.store().write(vmid, config.with("lock", LOCK));
+      return config;
+    }
+  }
+
+  private void unlock(VmId vmid) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      new ActiveVolumes(at).release(vmid);
+      VmConfig config = at.config(vmid);
+      if (config.get("lock").filter(LOCK::equals).isPresent()) {
+        at.store().write(vmid, config.without("lock"));
+      }
+    }
+  }
+
+  /** Snapshots stay behind: they are inside the disks, of which the present state is saved. */
+  private static String saved(VmConfig config) {
+    SortedMap<String, String> values = new TreeMap<>(config.values());
+    values.remove("parent");
+    return VmConfig.empty().withValues(values).withDescription(config.description()).text();
+  }
+
+  private List<Disk> disks(VmConfig config, Progress progress) throws IOException {
+    List<Disk> disks = new ArrayList<>();
+    for (Drive drive : Drive.in(config.values())) {
+      if (drive.cdrom() || drive.isSeed()) {
+        continue;
+      }
+      if (drive.volume().isEmpty() || !drive.properties().flag("backup", true)) {
+        progress.line("exclude disk '" + drive.key() + "' (" + drive + ")");
+        continue;
+      }
+      VolumeId id = drive.volume().get();
+      Volume volume =
+          at.storages()
+              .find(id)
+              .orElseThrow(() -> new Refused(drive.key() + ": '" + id + "' does not exist"));
+      new VolumeChains(at.storages()).require(VolumeChains.Operation.BACK_UP, id);
+      progress.line("include disk '" + drive.key() + "' '" + id + "' " + volume.size());
+      disks.add(new Disk(drive.key(), volume, at.storages().open(id), drive.bus().isGuests()));
+    }
+    return disks;
+  }
+
+  private void save(VmId vmid, VmConfig config, Wish wish, Target target, Progress progress)
+      throws IOException, InterruptedException {
+    List<Disk> disks = disks(config, progress);
+    Map<String, Receiving> aside = new HashMap<>();
+    try (StorageDaemon daemon = StorageDaemon.start(at.settings().run())) {
+      if (at.process(vmid).isEmpty()) {
+        for (Disk disk : disks) {
+          write(daemon.blocks(), opened(daemon, disk, disk.image()), disk, wish, target, progress);
+        }
+        return;
+      }
+      for (Disk disk : disks) {
+        aside.put(disk.key(), target.files().receive(Content.BACKUP, target.name()));
+      }
+      Blocks blocks = at.blocks(vmid);
+      try (PointInTimeView moment = PointInTimeView.prepare(blocks, drives(disks, aside))) {
+        take(moment, vmid, config, disks, aside, progress);
+        for (Disk disk : disks) {
+          if (disk.seen()) {
+            try {
+              write(blocks, moment.node(disk.key()), disk, wish, target, progress);
+            } catch (IOException failed) {
+              throw moment.explain(failed);
+            }
+          } else {
+            String copy = requireNonNull(aside.get(disk.key())).path().toString();
+            write(
+                daemon.blocks(),
+                opened(daemon, disk, disk.image().copiedTo(copy)),
+                disk,
+                wish,
+                target,
+                progress);
+          }
+        }
+        // A fleecing image that lost a write may have supplied wrong blocks.
+        for (Receiving file : aside.values()) {
+          file.sync();
+        }
+      }
+    } finally {
+      for (Receiving file : aside.values()) {
+        file.close();
+      }
+    }
+  }
+
+  private static SortedMap<String, PointInTimeView.Drive> drives(
+      List<Disk> disks, Map<String, Receiving> aside) {
+    SortedMap<String, PointInTimeView.Drive> drives = new TreeMap<>();
+    for (Disk disk : disks) {
+      if (disk.seen()) {
+        drives.put(
+            disk.key(),
+            new PointInTimeView.Drive(
+                disk.volume().size().bytes(), requireNonNull(aside.get(disk.key())).path()));
+      }
+    }
+    return drives;
+  }
+
+  private void take(
+      PointInTimeView moment,
+      VmId vmid,
+      VmConfig config,
+      List<Disk> disks,
+      Map<String, Receiving> aside,
+      Progress progress)
+      throws IOException, InterruptedException {
+    // EFI variables and TPM state are a few MiB and not attached as drives.
+    PointInTimeView.Still copyState =
+        () -> {
+          for (Disk disk : disks) {
+            if (!disk.seen()) {
+              copy(disk, requireNonNull(aside.get(disk.key())));
+            }
+          }
+        };
+    new GuestFreeze(at).during(vmid, config, progress, () -> moment.take(copyState));
+  }
+
+  /** Copies a disk that a program has open, which writes nothing at the moment. */
+  private static void copy(Disk disk, Receiving to) throws IOException, InterruptedException {
+    if (disk.image().isLocal()) {
+      try (InputStream in = Files.newInputStream(Path.of(disk.image().address()))) {
+        in.transferTo(to.out());
+      }
+      return;
+    }
+    String format = disk.volume().format().word();
+    List<String> argv = new ArrayList<>(List.of("qemu-img", "convert", "-U", "-f", format));
+    argv.addAll(List.of("-O", format, disk.image().fileName(), to.path().toString()));
+    Program.Result result = Program.run(argv, STATE_COPY_TIMEOUT);
+    if (result.exitCode() != 0) {
+      throw new IOException(disk.key() + " could not be copied: " + result.errors());
+    }
+  }
+
+  private static String opened(StorageDaemon daemon, Disk disk, Image image)
+      throws IOException, InterruptedException {
+    Map<String, Object> node = image.node();
+    node.put("node-name", disk.key());
+    node.put("read-only", true);
+    daemon.blocks().add(node);
+    return disk.key();
+  }
+
+  private static void write(
+      Blocks blocks, String node, Disk disk, Wish wish, Target target, Progress progress)
+      throws IOException, InterruptedException {
+    IntConsumer percent = DiskCopy.percent(disk.key(), progress);
+    new PackedCopy(blocks, target.file(), wish.compression(), wish.bytesPerSecond())
+        .write(node, disk.volume().size().bytes(), target.writer().begin(), percent);
+    target.writer().end(disk.key());
+  }
+
+  /** Ends what a daemon that died was saving, as soon as that can be. */
+  public void endLeftOver(VmId vmid) throws IOException {
+    if (!isLocked(vmid)) {
+      return;
+    }
+    log.info("VM {}: the backup that was being made is given up", vmid);
+    new GuestFreeze(at).recoverUnmarked(vmid, at.config(vmid));
+    Thread.ofVirtual()
+        .name("backup-" + vmid)
+        .start(
+            () -> {
+              try {
+                while (!ended(vmid)) {
+                  Thread.sleep(AGAIN);
+                }
+              } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+              }
+            });
+  }
+
+  /** Ends what keeps guests that do not run from their disks, since a daemon died saving them. */
+  public void letGo() {
+    try {
+      StorageDaemon.endLeftOver(at.settings().run());
+    } catch (IOException left) {
+      log.warn("a backup that is given up may still have its disks: {}", left.getMessage());
+    }
+  }
+
+  private boolean isLocked(VmId vmid) throws IOException {
+    return at.store()
+        .read(vmid)
+        .flatMap(config -> config.get("lock"))
+        .filter(LOCK::equals)
+        .isPresent();
+  }
+
+  private boolean ended(VmId vmid) throws InterruptedException {
+    try {
+      if (isLocked(vmid)) {
+        if (at.process(vmid).isPresent()) {
+          Blocks blocks = at.blocks(vmid);
+          PackedCopy.release(blocks);
+          PointInTimeView.release(blocks);
+        }
+        unlock(vmid);
+      }
+      return true;
+    } catch (IOException | Refused notNow) {
+      log.warn("VM {} is still locked by its backup: {}", vmid, notNow.getMessage());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,273 @@
+package org.quorate.guest.backup;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lifecycle.GuestRemoval;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.archive.BackupArchive;
+import org.quorate.storage.image.BlockOptions;
+
+/** Guests made from their backups. */
+public final class Restores {
+  /** Options that refer to an operation, a snapshot or saved memory, none of which is saved. */
+  private static final Set<String> NOT_RESTORED =
+      Set.of("lock", "parent", "vmstate", "runningmachine", "runningcpu");
+
+  private final Workplace at;
+  private final long bytesPerSecond;
+
+  public Restores(Workplace at) {
+    this(at, 0);
+  }
+
+  private Restores(Workplace at, long bytesPerSecond) {
+    this.at = at;
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** The same, writing at most so many bytes a second; 0 for no limit. */
+  public Restores limited(long atMost) {
+    return new Restores(at, atMost);
+  }
+
+  /**
+   * How a guest shall come back.
+   *
+   * @param storage for all disks; empty for where they were
+   * @param replace whether a guest of that number may be there, whose disks go then
+   * @param renewed whether it gets addresses and identities of its own
+   */
+  public record Wish(Optional<StorageId> storage, boolean replace, boolean renewed) {}
+
+  /** Where a backup lies on this node. */
+  public Path file(VolumeId backup) throws IOException {
+    return at.storages().path(backup);
+  }
+
+  /**
+   * The configuration in a backup.
+   *
+   * @throws InvalidInput when the file is no backup
+   */
+  public VmConfig config(Path archive) throws IOException {
+    return VmConfig.parse(BackupArchive.config(archive));
+  }
+
+  /** Refuses what {@link #restore} would refuse, as far as that needs no reading of disks. */
+  public void check(Path archive, VmId vmid, Wish wish) throws IOException {
+    var readable = config(archive);
+    BackupVerification.requireValidDisks(archive);
+    if (wish.storage().isPresent()) {
+      at.storages().requireImages(wish.storage().get());
+    }
+    if (at.store().everywhere().containsKey(vmid)) {
+      if (!wish.replace()) {
+        throw new Refused(
+            "VM " + vmid + " already exists: choose another number, or --force 1 to replace it");
+      }
+      VmConfig there = at.config(vmid);
+      Workplace.requireUnlocked(vmid, there, false);
+      GuestRemoval.requireUnprotected(vmid, there, "replace");
+      new GuestDisks(at).requireNoNeed(GuestDisks.owned(vmid, there));
+      if (at.process(vmid).isPresent()) {
+        throw new Refused("VM " + vmid + " is running: shut it down to replace it");
+      }
+    }
+  }
+
+  /**
+   * Verifies the archive and creates the guest. An existing guest is changed only after all new
+   * disks are durable; if the restore fails before that, it stays as it was.
+   */
+  public void restore(Path archive, VmId vmid, Wish wish, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      check(archive, vmid, wish);
+      try {
+        restoreLocked(archive, vmid, wish, progress);
+      } finally {
+        new ActiveVolumes(at).release(vmid);
+      }
+    }
+  }
+
+  private void restoreLocked(Path archive, VmId vmid, Wish wish, Progress progress)
+      throws IOException, InterruptedException {
+    Optional<VmConfig> before = at.store().read(vmid);
+    ReplacedGuest old = new ReplacedGuest(at, vmid, before.orElseGet(VmConfig::empty));
+    NewDisks allocated = before.isEmpty() ? take(vmid) : NewDisks.of(at, vmid);
+    Set<VolumeId> replaced;
+    boolean done = false;
+    try {
+      FileVersion verified = FileVersion.of(archive);
+      progress.line("archive: " + BackupVerification.verify(archive, progress).text());
+      VmConfig config = restored(archive, vmid, wish, old, allocated, progress);
+      replaced = old.replacedBy(BackupArchive.entries(archive), config);
+      if (!FileVersion.of(archive).equals(verified)) {
+        throw new IOException(
+            "cannot restore VM "
+                + vmid
+                + ": '"
+                + archive
+                + "' changed during the restore. Try again when nothing writes to it");
+      }
+      allocated.replace(replaced);
+      allocated.name(old.withRemainingDisks(config, replaced));
+      done = true;
+    } finally {
+      if (!done) {
+        undo(allocated);
+      }
+    }
+    allocated.keepAndFree(progress);
+    old.deleteSnapshots(replaced, progress);
+    VmConfig config = at.config(vmid);
+    if (config.isTemplate()) {
+      new Clones(at).makeTemplate(vmid, config, progress);
+    }
+  }
+
+  /** A cancelled read leaves the thread interrupted, which would also end the cleanup. */
+  private static void undo(NewDisks allocated) throws IOException {
+    boolean interrupted = Thread.interrupted();
+    try {
+      allocated.undo();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Tells whether a path still names the same, unchanged file. */
+  private record FileVersion(String key, long bytes, FileTime modified) {
+    static FileVersion of(Path file) throws IOException {
+      BasicFileAttributes is = Files.readAttributes(file, BasicFileAttributes.class);
+      return new FileVersion(String.valueOf(is.fileKey()), is.size(), is.lastModifiedTime());
+    }
+  }
+
+  private NewDisks take(VmId vmid) throws IOException, InterruptedException {
+    try {
+      return NewDisks.ofNew(at, vmid, "create", vmid);
+    } catch (FileAlreadyExistsException meanwhile) {
+      throw new Refused("VM " + vmid + " already exists: choose another number");
+    }
+  }
+
+  private VmConfig restored(
+      Path archive, VmId vmid, Wish wish, ReplacedGuest old, NewDisks allocated, Progress progress)
+      throws IOException, InterruptedException {
+    VmConfig saved = config(archive);
+    saved.problems().forEach(problem -> progress.warn("its configuration: " + problem));
+    Map<String, BackupArchive.Entry> disks = new HashMap<>();
+    for (BackupArchive.Entry entry : BackupArchive.entries(archive)) {
+      entry.disk().ifPresent(key -> disks.put(key, entry));
+    }
+    SortedMap<String, String> values = new TreeMap<>(saved.values());
+    values.keySet().removeAll(NOT_RESTORED);
+    values.keySet().removeIf(key -> key.startsWith("unused"));
+    List<VolumeId> doubtful = new ArrayList<>(); // they may be the disks that the backup lacks
+    for (Drive drive : Drive.in(values)) {
+      BackupArchive.Entry entry = disks.get(drive.key());
+      Optional<VolumeId> was = drive.volume();
+      if (drive.isSeed()) {
+        StorageId storage = target(drive.key(), was.orElseThrow(), wish);
+        DiskFormat format =
+            at.storages().format(storage, DirectoryLayout.format(was.orElseThrow()));
+        Volume seed = at.storages().seed(storage, vmid, format, Drive.SEED_SIZE);
+        if (!old.volumes().contains(seed.id())) {
+          allocated.add(seed.id());
+        }
+        values.put(drive.key(), drive.allocated(seed.id(), seed.size()).toString());
+      } else if (entry != null && was.isPresent()) {
+        StorageId storage = target(drive.key(), was.get(), wish);
+        Volume made = disk(archive, entry, drive, vmid, storage, allocated, progress);
+        values.put(drive.key(), drive.allocated(made.id(), made.size()).toString());
+      } else if (!drive.cdrom() && (was.isEmpty() || !old.hasExcluded(drive.key(), was.get()))) {
+        values.remove(drive.key());
+        was.filter(old.volumes()::contains).ifPresent(doubtful::add);
+        progress.warn(drive.key() + " ('" + drive + "') is not in the backup and was left out");
+      }
+    }
+    Optional<String> generation = saved.get("vmgenid");
+    if (wish.renewed()) {
+      Clones.renew(at, values);
+    }
+    // The guest's operating system learns from a new generation ID that it went back in time.
+    generation.ifPresent(
+        id ->
+            values.put("vmgenid", Flag.parse(id).orElse(true) ? UUID.randomUUID().toString() : id));
+    VmConfig restored = VmConfig.empty().withValues(values).withDescription(saved.description());
+    for (VolumeId volume : doubtful) {
+      restored = GuestDisks.withUnused(restored, volume);
+    }
+    return restored;
+  }
+
+  private StorageId target(String key, VolumeId was, Wish wish) throws IOException {
+    StorageId storage = wish.storage().orElse(was.storage());
+    try {
+      at.storages().requireImages(storage);
+      return storage;
+    } catch (InvalidInput unusable) {
+      throw new Refused(key + ": " + unusable.getMessage() + "; choose another with --storage");
+    }
+  }
+
+  private Volume disk(
+      Path archive,
+      BackupArchive.Entry entry,
+      Drive drive,
+      VmId vmid,
+      StorageId storage,
+      NewDisks allocated,
+      Progress progress)
+      throws IOException, InterruptedException {
+    DiskFormat format =
+        at.storages().format(storage, DirectoryLayout.format(drive.volume().orElseThrow()));
+    Volume made =
+        new GuestDisks(at)
+            .allocate(storage, vmid, format, BackupVerification.diskSize(archive, entry), progress);
+    allocated.add(made.id());
+    progress.line(drive.key() + ": restoring to '" + made.id() + "', " + made.size());
+    Map<String, Object> file = Map.of("driver", "file", "filename", archive.toString());
+    Map<String, Object> member = Map.of("driver", "raw", "offset", entry.offset(), "file", file);
+    String image =
+        BlockOptions.fileName(Map.of("file", member, "backing", BlockOptions.NO_BACKING));
+    new DiskCopy(at, bytesPerSecond)
+        .fill(drive.key(), List.of("-f", "qcow2", image), made, progress);
+    return made;
+  }
+}

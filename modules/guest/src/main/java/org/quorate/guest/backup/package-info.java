@@ -1,0 +1,3 @@
+/** Backup and restore. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.backup;

@@ -1,0 +1,242 @@
+package org.quorate.guest.blocks;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.process.Whole;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A point-in-time view of all drives of a running guest. A copy-before-write filter saves each
+ * block to a fleecing image before the guest overwrites it. If that image fails, is slow or reaches
+ * its size limit, the view is lost and the guest's write succeeds.
+ *
+ * <p>A drive whose volume the guest cannot write ({@code ro=1}, {@code snapshot=1}) needs no
+ * filter: the view shows the volume, without the writes that {@code snapshot=1} discards.
+ */
+public final class PointInTimeView implements AutoCloseable {
+  /** How long a guest's write waits for the fleecing image; below the usual SCSI timeout. */
+  private static final int WAIT_SECONDS = 20;
+
+  private static final String NODE = "moment-of-";
+  private static final String FILTER = "moment-for-";
+
+  private final Blocks blocks;
+  private final FleecingImages images;
+
+  /** The node below each drive's filter; filled by {@link #prepare}. */
+  private final SortedMap<String, String> writable = new TreeMap<>();
+
+  private PointInTimeView(Blocks blocks) {
+    this.blocks = blocks;
+    this.images = new FleecingImages(blocks);
+  }
+
+  /**
+   * A drive and its fleecing image.
+   *
+   * @param aside a file that exists; it is unlinked once QEMU has opened it
+   */
+  public record Drive(long bytes, Path aside) {}
+
+  /** Work that is done while the guest is paused, and must be short. */
+  @FunctionalInterface
+  public interface Still {
+    void run() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Does everything that needs no pause of the guest.
+   *
+   * @param drives by their device's id
+   */
+  public static PointInTimeView prepare(Blocks blocks, SortedMap<String, Drive> drives)
+      throws IOException, InterruptedException {
+    PointInTimeView moment = new PointInTimeView(blocks);
+    boolean ready = false;
+    try {
+      moment.prepare(drives);
+      ready = true;
+      return moment;
+    } finally {
+      if (!ready) {
+        moment.close();
+      }
+    }
+  }
+
+  private void prepare(SortedMap<String, Drive> drives) throws IOException, InterruptedException {
+    Set<String> nodes = blocks.nodes();
+    Set<String> readOnly = readOnlyNodes(blocks);
+    SortedMap<String, Drive> fleeced = new TreeMap<>();
+    for (Map.Entry<String, Drive> drive : drives.entrySet()) {
+      String key = drive.getKey();
+      String own = Blocks.own(key, nodes);
+      if (readOnly.contains(own)) {
+        // A node of its own, so that a copy's filter and bitmaps disappear with it.
+        blocks.add(
+            Map.of("driver", "raw", "node-name", NODE + key, "read-only", true, "file", own));
+      } else {
+        writable.put(
+            key,
+            blocks
+                .top(key)
+                .orElseThrow(() -> new IOException("the VM has no drive '" + key + "'")));
+        fleeced.put(key, drive.getValue());
+      }
+    }
+    images.create(fleeced);
+  }
+
+  /** The nodes that QEMU has opened read-only. */
+  public static Set<String> readOnlyNodes(Blocks blocks) throws IOException, InterruptedException {
+    Set<String> names = new HashSet<>();
+    for (JsonNode node : blocks.execute("query-named-block-nodes", Map.of("flat", true))) {
+      if (node.path("ro").asBoolean(false)) {
+        names.add(node.path("node-name").asString(""));
+      }
+    }
+    return names;
+  }
+
+  /** As {@link #take(Still, Map)}, for the whole of each drive. */
+  public void take(Still still) throws IOException, InterruptedException {
+    take(still, Map.of());
+  }
+
+  /**
+   * Fixes the point in time. Close this object also if that fails.
+   *
+   * @param still what else belongs to that point in time
+   * @param bitmaps by drive, a dirty bitmap of its own node: only the blocks that it marks now are
+   *     preserved and can be read from {@link #node}. Other drives are preserved whole
+   */
+  public void take(Still still, Map<String, String> bitmaps)
+      throws IOException, InterruptedException {
+    Set<String> nodes = blocks.nodes();
+    Map<String, Map<String, Object>> selective = new HashMap<>();
+    for (Map.Entry<String, String> drive : writable.entrySet()) {
+      String key = drive.getKey();
+      Map<String, Object> filter = filter(key, drive.getValue());
+      String bitmap = bitmaps.get(key);
+      if (bitmap == null) {
+        blocks.add(filter);
+      } else {
+        filter.put("bitmap", Map.of("node", Blocks.own(key, nodes), "name", bitmap));
+        selective.put(key, filter);
+      }
+    }
+    blocks.whileStill(
+        () -> {
+          // A filter copies its bitmap when it is created, so no write may come in between.
+          for (Map<String, Object> filter : selective.values()) {
+            blocks.add(filter);
+          }
+          for (String drive : writable.keySet()) {
+            blocks.use(drive, FILTER + drive);
+          }
+          still.run();
+        });
+    for (String drive : writable.keySet()) {
+      blocks.add(
+          Map.of("driver", "snapshot-access", "node-name", NODE + drive, "file", FILTER + drive));
+    }
+  }
+
+  private static Map<String, Object> filter(String drive, String below) {
+    Map<String, Object> filter = new HashMap<>();
+    filter.put("driver", "copy-before-write");
+    filter.put("node-name", FILTER + drive);
+    filter.put("file", below);
+    filter.put("target", FleecingImages.node(drive));
+    filter.put("on-cbw-error", "break-snapshot");
+    filter.put("cbw-timeout", WAIT_SECONDS);
+    return filter;
+  }
+
+  /** The node that shows a drive as it was. */
+  public String node(String drive) {
+    return NODE + drive;
+  }
+
+  /** Adds the likely cause to the failure of a copy. QEMU reports a lost view only as EACCES. */
+  public IOException explain(IOException failure) {
+    String message = String.valueOf(failure.getMessage());
+    boolean lost = !images.places().isEmpty() && message.endsWith("Permission denied");
+    if (!lost && !images.ranOutOfSpace()) {
+      return failure;
+    }
+    return new IOException(
+        "the copy was aborted ("
+            + message
+            + "), most likely because the blocks that the guest overwrote meanwhile could not be"
+            + " kept in "
+            + images.places()
+            + ". The guest's writes are not affected. Free space there, or copy when the guest"
+            + " writes less",
+        failure);
+  }
+
+  /** Removes the view and its filters, also in a cancelled task. */
+  @Override
+  public void close() throws IOException {
+    images.stopWatching();
+    Whole.run(() -> release(blocks));
+  }
+
+  /** Takes the place of {@link #close} when the guest's QEMU has ended. */
+  public void abandon() {
+    images.stopWatching();
+  }
+
+  /** Whether the guest's QEMU has nodes of a moment, taken or only prepared. */
+  public static boolean isPresent(Blocks blocks) throws IOException, InterruptedException {
+    return FleecingImages.isAmong(blocks.nodes());
+  }
+
+  /** Removes a moment from a running guest, also one that a previous daemon left. */
+  public static void release(Blocks blocks) throws IOException, InterruptedException {
+    Set<String> nodes = blocks.nodes();
+    for (String view : nodes) {
+      if (view.startsWith(NODE)) {
+        blocks.remove(view);
+      }
+    }
+    for (String filter : nodes) {
+      if (filter.startsWith(FILTER)) {
+        String drive = filter.substring(FILTER.length());
+        if (blocks.top(drive).filter(filter::equals).isPresent()) {
+          String own = Blocks.own(drive, nodes);
+          blocks.use(drive, readOnlyNodes(blocks).contains(own) ? below(blocks, filter) : own);
+        }
+        blocks.remove(filter);
+      }
+    }
+    FleecingImages.release(blocks, nodes);
+  }
+
+  /**
+   * The node below a filter. Earlier releases left filters on the unnamed overlay of a {@code
+   * snapshot=1} drive, which only the block graph identifies.
+   */
+  private static String below(Blocks blocks, String filter)
+      throws IOException, InterruptedException {
+    JsonNode graph = blocks.execute("x-debug-query-block-graph", Map.of());
+    Map<Long, String> names = new HashMap<>();
+    for (JsonNode node : graph.path("nodes")) {
+      names.put(node.path("id").asLong(0), node.path("name").asString(""));
+    }
+    for (JsonNode edge : graph.path("edges")) {
+      if (filter.equals(names.get(edge.path("parent").asLong(0)))
+          && edge.path("name").asString("").equals("file")) {
+        return names.getOrDefault(edge.path("child").asLong(0), "");
+      }
+    }
+    throw new IOException("cannot remove the filter '" + filter + "': QEMU shows no node below it");
+  }
+}

@@ -1,0 +1,378 @@
+package org.quorate.guest.clone;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.UUID;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.MacAddress;
+import org.quorate.guest.config.Net;
+import org.quorate.guest.config.Smbios;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.disk.Disks;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.snapshot.DiskSnapshots;
+import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.PropertyString;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains;
+import org.quorate.storage.node.VolumeChains.Operation;
+
+/** Guests made from others. */
+public final class Clones {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private static final String TEMPLATE = "template";
+
+  /** What locks a template that is being made. */
+  private static final String CREATE = "create";
+
+  private final Workplace at;
+  private final DiskCopy copies;
+
+  public Clones(Workplace at) {
+    this(at, 0);
+  }
+
+  private Clones(Workplace at, long bytesPerSecond) {
+    this.at = at;
+    this.copies = new DiskCopy(at, bytesPerSecond);
+  }
+
+  /** The same, copying at most so many bytes a second; 0 for no limit. */
+  public Clones limited(long bytesPerSecond) {
+    return new Clones(at, bytesPerSecond);
+  }
+
+  /**
+   * What a clone shall be.
+   *
+   * @param name empty for one made from the original's
+   * @param description empty for the original's
+   * @param snapshot the state that is cloned; empty for the present one
+   * @param storage for all disks; empty for where the original's are
+   * @param format for all disks; empty for what the original's have
+   * @param full whether disks are copied also where they could begin as a template's and keep only
+   *     what differs
+   * @param target the node that gets the copy; empty for this one
+   */
+  public record Wish(
+      VmId vmid,
+      Optional<String> name,
+      Optional<String> description,
+      Optional<String> snapshot,
+      Optional<StorageId> storage,
+      Optional<DiskFormat> format,
+      boolean full,
+      Optional<NodeName> target) {
+    /** One that stays on its original's node. */
+    public Wish(
+        VmId vmid,
+        Optional<String> name,
+        Optional<String> description,
+        Optional<String> snapshot,
+        Optional<StorageId> storage,
+        Optional<DiskFormat> format,
+        boolean full) {
+      this(vmid, name, description, snapshot, storage, format, full, Optional.empty());
+    }
+
+    /** Whether a disk is not copied: a linked clone is as and where its base is. */
+    boolean links(Drive drive, VolumeId volume) {
+      return !full
+          && storage.isEmpty()
+          && format.isEmpty()
+          && snapshot.isEmpty()
+          && volume.isBase()
+          && drive.bus().isGuests();
+    }
+  }
+
+  /** Refuses what {@link #clone(VmId, Wish, Progress)} would refuse, without doing anything. */
+  public void check(VmId vmid, Wish wish) throws IOException {
+    VmConfig config = at.config(vmid);
+    Workplace.requireUnlocked(vmid, config, false);
+    if (at.store().everywhere().containsKey(wish.vmid())) {
+      throw taken(wish.vmid());
+    }
+    if (at.process(vmid).isPresent()) {
+      throw new Refused("VM " + vmid + " is running: shut it down to clone it");
+    }
+    for (Drive drive : Drive.in(values(vmid, config, wish))) {
+      if (drive.device().isPresent() && !drive.cdrom()) {
+        throw new Refused(
+            drive.key() + " is a device of the host, which two VMs cannot have: remove it first");
+      }
+    }
+    if (wish.snapshot().isPresent()) {
+      Snapshots.requireComplete(vmid, config, wish.snapshot().get());
+    }
+    if (wish.storage().isPresent()) {
+      at.storages().requireImages(wish.storage().get());
+    }
+    if (wish.target().isPresent()) {
+      requireReachable(values(vmid, config, wish), wish, wish.target().get());
+    }
+  }
+
+  /** The copy is made here and given away whole: the other node must see its disks. */
+  private void requireReachable(SortedMap<String, String> values, Wish wish, NodeName target)
+      throws IOException {
+    for (Drive drive : Drive.in(values)) {
+      if (drive.volume().isEmpty()) {
+        continue;
+      }
+      boolean copied = drive.isSeed() || !drive.cdrom();
+      StorageId storage =
+          wish.storage().filter(wanted -> copied).orElse(drive.volume().get().storage());
+      StorageDefinition definition = at.storages().definition(storage);
+      if (!definition.shared()) {
+        throw new Refused(
+            drive.key()
+                + " would be on '"
+                + storage
+                + "', which only this node has: choose a shared storage with --storage, or clone"
+                + " without --target and move the clone with 'qm migrate'");
+      }
+      Optional<String> refusal = definition.refusal(target);
+      if (refusal.isPresent()) {
+        throw new Refused(drive.key() + ": " + refusal.get());
+      }
+    }
+  }
+
+  private static Refused taken(VmId vmid) {
+    return new Refused("VM " + vmid + " already exists: choose another number");
+  }
+
+  private static SortedMap<String, String> values(VmId vmid, VmConfig config, Wish wish) {
+    return Snapshots.options(
+        wish.snapshot().isPresent()
+            ? Snapshots.snapshot(vmid, config, wish.snapshot().get())
+            : config.values());
+  }
+
+  /** Copies a stopped guest with its disks; the copy has addresses and identities of its own. */
+  public void clone(VmId vmid, Wish wish, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      check(vmid, wish);
+      VmConfig config = at.config(vmid);
+      SortedMap<String, String> values = values(vmid, config, wish);
+      NewDisks allocated = take(vmid, wish.vmid());
+      boolean done = false;
+      try {
+        for (Drive drive : Drive.in(values)) {
+          Optional<VolumeId> volume = drive.volume();
+          if (volume.isPresent() && (drive.isSeed() || !drive.cdrom())) {
+            Volume copy = copy(drive, volume.get(), wish, allocated, progress);
+            values.put(drive.key(), drive.allocated(copy.id(), copy.size()).toString());
+          }
+        }
+        identify(vmid, values, wish);
+        VmConfig made = VmConfig.empty().withValues(values);
+        allocated.name(made.withDescription(wish.description().orElse(config.description())));
+        done = true;
+        allocated.keep();
+      } finally {
+        if (!done) {
+          allocated.undo();
+        }
+      }
+      progress.line("VM " + wish.vmid() + " is a clone of VM " + vmid);
+      if (wish.target().isPresent()) {
+        at.store().handOver(wish.vmid(), wish.target().get());
+        progress.line("it is on node '" + wish.target().get() + "'");
+      }
+    }
+  }
+
+  private NewDisks take(VmId original, VmId vmid) throws IOException, InterruptedException {
+    try {
+      return NewDisks.ofNew(at, vmid, "clone", original);
+    } catch (FileAlreadyExistsException meanwhile) {
+      throw taken(vmid);
+    }
+  }
+
+  private Volume copy(
+      Drive drive, VolumeId volume, Wish wish, NewDisks allocated, Progress progress)
+      throws IOException, InterruptedException {
+    StorageId target = wish.storage().orElse(volume.storage());
+    if (drive.isSeed()) { // written anew at each start
+      Volume seed = at.storages().seed(target, wish.vmid(), DiskFormat.RAW, Drive.SEED_SIZE);
+      allocated.add(seed.id());
+      return seed;
+    }
+    if (wish.links(drive, volume) && at.storages().links(target)) {
+      Volume linked = at.storages().link(volume, wish.vmid());
+      allocated.add(linked.id());
+      progress.line(drive.key() + ": '" + linked.id() + "' is a linked clone of '" + volume + "'");
+      return linked;
+    }
+    if (wish.snapshot().isPresent()) {
+      requireReadable(drive, volume, wish.snapshot().get());
+    }
+    // A TPM writes its state without a format.
+    Optional<DiskFormat> format =
+        drive.bus() == Drive.Bus.TPMSTATE ? Optional.of(DiskFormat.RAW) : wish.format();
+    return copies.copy(
+        drive.key(),
+        volume,
+        wish.snapshot(),
+        wish.vmid(),
+        target,
+        format,
+        allocated::add,
+        progress);
+  }
+
+  /** qemu-img reads a snapshot inside a qcow2 file only up to the file's present size. */
+  private void requireReadable(Drive drive, VolumeId volume, String snapshot)
+      throws IOException, InterruptedException {
+    DiskSnapshots snapshots = new DiskSnapshots(at);
+    snapshots.requireUnchained(Operation.CLONE_SNAPSHOT, volume, snapshot);
+    Optional<DiskSize> then = drive.properties().get("size").map(DiskSize::parse);
+    Optional<DiskSize> now = at.storages().find(volume).map(Volume::size);
+    if (then.isPresent()
+        && now.isPresent()
+        && then.get().compareTo(now.get()) > 0
+        && snapshots.of(volume).inside()) {
+      throw new Refused(
+          "cannot clone %s at snapshot '%s': '%s' is smaller now. Enlarge it to %s with 'qm disk resize' first"
+              .formatted(drive.key(), snapshot, volume, then.get()));
+    }
+  }
+
+  private void identify(VmId vmid, SortedMap<String, String> values, Wish wish) {
+    values.remove(TEMPLATE);
+    values.put(
+        "name", wish.name().orElse("Copy-of-VM-" + values.getOrDefault("name", vmid.toString())));
+    renew(at, values);
+  }
+
+  /** Gives a guest addresses and identities of its own. */
+  public static void renew(Workplace at, SortedMap<String, String> values) {
+    String uuid = UUID.randomUUID().toString();
+    values.merge(
+        "smbios1",
+        Smbios.of(UUID.fromString(uuid)).toString(),
+        (old, fresh) -> PropertyString.parse(old, "uuid").with("uuid", uuid).toString());
+    values.computeIfPresent(
+        "vmgenid", (key, old) -> Flag.isOff(old) ? old : UUID.randomUUID().toString());
+    String made = "ctime=" + Instant.now().getEpochSecond();
+    values.computeIfPresent("meta", (key, old) -> old.replaceFirst("\\bctime=[0-9]+", made));
+    for (Net net : Net.in(values)) {
+      MacAddress mac = MacAddress.of(at.settings().macPrefix(), RANDOM.nextInt(1 << 24));
+      values.put("net" + net.index(), net.with(mac).toString());
+    }
+  }
+
+  /**
+   * Makes a stopped guest a template, which is cloned and never started; of one that is a template,
+   * the disks that it got since.
+   */
+  public void template(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      Workplace.requireUnlocked(vmid, config, false);
+      if (at.process(vmid).isPresent()) {
+        throw new Refused("VM " + vmid + " is running: shut it down to make it a template");
+      }
+      if (!config.snapshots().isEmpty()) {
+        throw new Refused(
+            "VM " + vmid + " has snapshots: delete them first, see 'qm listsnapshot " + vmid + "'");
+      }
+      for (Drive drive : Drive.in(config.values())) {
+        Optional<VolumeId> disk = drive.volume().filter(volume -> isDisk(vmid, drive, volume));
+        if (disk.isPresent()) {
+          new VolumeChains(at.storages()).require(Operation.TEMPLATE, disk.get());
+        }
+      }
+      makeTemplate(vmid, config, progress);
+    }
+  }
+
+  /** Who has the guest's lock makes it a template, also when that was begun before. */
+  public void makeTemplate(VmId vmid, VmConfig config, Progress progress)
+      throws IOException, InterruptedException {
+    List<VolumeId> bases = new ArrayList<>();
+    VmConfig template = config.with(TEMPLATE, "1");
+    at.store().write(vmid, template.with("lock", CREATE));
+    boolean done = false;
+    try {
+      for (Drive drive : Drive.in(config.values())) {
+        Optional<VolumeId> disk = drive.volume().filter(volume -> isDisk(vmid, drive, volume));
+        if (disk.isPresent() && at.storages().links(disk.get().storage())) {
+          bases.add(disk.get().asBase()); // also when this is ended in the middle
+          Volume base = at.storages().toBase(disk.get());
+          template = Disks.renamed(template, disk.get(), base);
+        }
+      }
+      done = true;
+    } finally {
+      if (!done) {
+        for (VolumeId base : bases) {
+          if (at.storages().find(base).isPresent()) {
+            at.storages().toDisk(base);
+          }
+        }
+      }
+      at.store().conclude(vmid, done ? template : config);
+    }
+    progress.line("VM " + vmid + " is a template");
+  }
+
+  /** Whether a daemon that died was making a template of the guest. */
+  public static boolean isBegun(VmConfig config) {
+    return config.isTemplate() && config.get("lock").filter(CREATE::equals).isPresent();
+  }
+
+  /**
+   * Makes a template's disks ordinary ones, which its guest may write to.
+   *
+   * @param renamed takes them
+   * @return the configuration with them
+   * @throws Refused when linked clones need one; nothing was done
+   */
+  public static VmConfig ordinary(Workplace at, VmId vmid, VmConfig config, List<VolumeId> renamed)
+      throws IOException {
+    List<VolumeId> bases =
+        GuestDisks.owned(vmid, config).stream().filter(VolumeId::isBase).sorted().toList();
+    new GuestDisks(at).requireNoNeed(bases);
+    VmConfig changed = config;
+    for (VolumeId base : bases) {
+      Volume disk = at.storages().toDisk(base);
+      renamed.add(disk.id());
+      changed = Disks.renamed(changed, base, disk);
+    }
+    return changed;
+  }
+
+  /** Whether a volume is an ordinary disk of the guest; what firmware and TPM keep is copied. */
+  private static boolean isDisk(VmId vmid, Drive drive, VolumeId volume) {
+    return drive.bus().isGuests()
+        && !drive.cdrom()
+        && !volume.isBase()
+        && volume.owner().filter(vmid::equals).isPresent();
+  }
+}

@@ -1,0 +1,3 @@
+/** Clones and templates. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.clone;

@@ -1,0 +1,214 @@
+package org.quorate.guest.cloudinit;
+
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.CustomCloudInit;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/** What guests read of their options at their first start, from a drive of its own. */
+public final class CloudInit {
+  private static final Pattern READ =
+      Pattern.compile(
+          "ci(user|password|type|custom|upgrade)|ipconfig[0-9]+|nameserver|searchdomain|sshkeys"
+              + "|name|net[0-9]+");
+
+  /** For all snippets of a guest together, which must fit on its drive of 4 MiB. */
+  private static final ReadLimit SNIPPETS = ReadLimit.mebibytes(3);
+
+  private final Workplace at;
+
+  public CloudInit(Workplace at) {
+    this.at = at;
+  }
+
+  /**
+   * One option that the guest reads.
+   *
+   * @param value as it stands on the guest's drive; empty when it does not
+   * @param pending the value now, where that is another one
+   * @param deleted whether it stands on the drive and not in the configuration any more
+   */
+  public record Row(
+      String key, Optional<String> value, Optional<String> pending, boolean deleted) {}
+
+  /** The options that the guest reads, as its drive has them and as they are now. */
+  public List<Row> rows(VmId vmid) throws IOException {
+    SortedMap<String, String> now = read(at.config(vmid));
+    SortedMap<String, String> written = noted(vmid).orElse(now);
+    SortedMap<String, String> all = new TreeMap<>(written);
+    all.putAll(now);
+    List<Row> rows = new ArrayList<>();
+    for (String key : all.keySet()) {
+      Optional<String> before = Optional.ofNullable(written.get(key));
+      Optional<String> after = Optional.ofNullable(now.get(key));
+      rows.add(
+          new Row(key, before, before.equals(after) ? Optional.empty() : after, after.isEmpty()));
+    }
+    return rows;
+  }
+
+  /**
+   * The text of a part as it would be written now.
+   *
+   * @param part {@code user}, {@code network} or {@code meta}
+   */
+  public String text(VmId vmid, String part) throws IOException {
+    Seed seed = seed(vmid, at.config(vmid));
+    Map<String, List<String>> files =
+        Map.of(
+            "user", List.of("user-data", "openstack/latest/user_data"),
+            "network", List.of("network-config", "openstack/content/0000"),
+            "meta", List.of("meta-data", "openstack/latest/meta_data.json"));
+    return files.getOrDefault(part, List.of()).stream()
+        .flatMap(file -> Optional.ofNullable(seed.files().get(file)).stream())
+        .findFirst()
+        .orElseThrow(
+            () -> new InvalidInput("'" + part + "' is no part: use user, network or meta"));
+  }
+
+  /**
+   * Writes the drive anew. A guest that runs sees its medium change.
+   *
+   * @throws Refused when it has no such drive
+   */
+  public void update(VmId vmid) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      Workplace.requireUnlocked(vmid, config, false);
+      List<Drive> drives = Drive.seen(config.values()).stream().filter(Drive::isSeed).toList();
+      if (drives.isEmpty()) {
+        throw new Refused(
+            "VM " + vmid + " has no cloud-init drive: add one with --ide2 STORAGE:cloudinit");
+      }
+      if (at.process(vmid).isEmpty()) {
+        try {
+          write(vmid, config);
+        } finally {
+          new ActiveVolumes(at).release(vmid);
+        }
+        return;
+      }
+      try (QmpClient qmp = at.qmp(vmid)) {
+        ChangingQemu qemu = new ChangingQemu(qmp);
+        for (Drive drive : drives) {
+          qemu.medium(drive.key(), Optional.empty());
+        }
+        write(vmid, config);
+        for (Drive drive : drives) {
+          VolumeId volume = drive.volume().orElseThrow();
+          qemu.medium(drive.key(), Optional.of(at.storages().image(volume)));
+        }
+      }
+      note(vmid, config);
+    }
+  }
+
+  /** Allocates the drive if this node lacks it, as after a failover: it is not replicated. */
+  public static void allocateMissing(Storages storages, VmId vmid, VmConfig config)
+      throws IOException, InterruptedException {
+    for (Drive drive : Drive.seen(config.values())) {
+      Optional<VolumeId> seed = drive.volume().filter(volume -> drive.isSeed());
+      if (seed.isPresent() && storages.find(seed.get()).isEmpty()) {
+        var made =
+            storages.seed(
+                seed.get().storage(), vmid, DirectoryLayout.format(seed.get()), Drive.SEED_SIZE);
+      }
+    }
+  }
+
+  /** What the guest reads is as the options are now. */
+  public void write(VmId vmid, VmConfig config) throws IOException, InterruptedException {
+    for (Drive drive : Drive.seen(config.values())) {
+      if (drive.isSeed()) {
+        VolumeId volume = drive.volume().orElseThrow();
+        Files.createDirectories(at.settings().run());
+        if (!at.storages().definition(volume.storage()).isDirectory()) { // a file is rewritten
+          at.storages().activate(volume);
+        }
+        SeedDrive.write(seed(vmid, config), at.settings().run(), at.storages().image(volume));
+      }
+    }
+  }
+
+  /** Keeps what was written, as long as the guest runs. */
+  public void note(VmId vmid, VmConfig config) throws IOException {
+    Path file = Path.of(at.files().seed(vmid));
+    Files.deleteIfExists(file);
+    if (Drive.seen(config.values()).stream().anyMatch(Drive::isSeed)) {
+      // A password's hash is among it.
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      List<String> lines = new ArrayList<>();
+      read(config).forEach((key, value) -> lines.add(key + ": " + value));
+      Files.write(file, lines);
+    }
+  }
+
+  private Optional<SortedMap<String, String>> noted(VmId vmid) throws IOException {
+    Path file = Path.of(at.files().seed(vmid));
+    return Files.exists(file)
+        ? Optional.of(read(VmConfig.parse(ReadLimit.DEFAULT.readBytes(file))))
+        : Optional.empty();
+  }
+
+  private static SortedMap<String, String> read(VmConfig config) {
+    SortedMap<String, String> values = new TreeMap<>(config.values());
+    values.keySet().removeIf(key -> !READ.matcher(key).matches());
+    return values;
+  }
+
+  private Seed seed(VmId vmid, VmConfig config) throws IOException {
+    return Seed.of(vmid, config.values(), custom(config));
+  }
+
+  /** The texts that the administrator wrote: {@code user=local:snippets/user.yml,network=…}. */
+  private Map<String, String> custom(VmConfig config) throws IOException {
+    Map<String, String> texts = new HashMap<>();
+    long bytes = 0;
+    for (var part : CustomCloudInit.parse(config.get("cicustom").orElse("")).entrySet()) {
+      VolumeId snippet = part.getValue();
+      Path file = at.storages().path(snippet);
+      if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+        throw new Refused(
+            "cicustom: '%s' cannot be read: put it at '%s', or name another snippet"
+                .formatted(snippet, file));
+      }
+      bytes += Files.size(file);
+      if (bytes > SNIPPETS.maxBytes()) {
+        throw new Refused(
+            "cicustom: '%s' is too large: the limit for a VM's snippets together is %s. Shorten it, or let cloud-init download the data"
+                .formatted(snippet, SNIPPETS));
+      }
+      try {
+        texts.put(part.getKey(), SNIPPETS.readString(file));
+      } catch (CharacterCodingException binary) {
+        throw new Refused("cicustom: '" + snippet + "' is not UTF-8 text: save it as UTF-8");
+      }
+    }
+    return texts;
+  }
+}

@@ -1,0 +1,327 @@
+package org.quorate.guest.disk;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.blocks.ZeroFilter;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.diskmove.Switchover;
+import org.quorate.guest.diskmove.Switchover.Outcome;
+import org.quorate.guest.migration.disks.CopiedDisks;
+import org.quorate.guest.qemu.BlockNode;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Whole;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
+import org.quorate.storage.node.VolumeChains;
+
+/**
+ * A disk that moves to another volume while its guest runs: carries out {@link Switchover}. QEMU
+ * 7.2 dies when a mirror that passes writes on begins or is broken off while one is under way, so
+ * the guest stands still for these moments.
+ */
+public final class DiskMove {
+  private static final String JOB = "move-";
+
+  private final Workplace at;
+  private final VmId vmid;
+  private final Drive drive;
+  private final Progress progress;
+  private final Blocks blocks;
+  private final String job;
+  private final String fresh;
+
+  /** The first reason why the disk does not move; empty while there is none. */
+  private String reason = "";
+
+  DiskMove(Workplace at, VmId vmid, Drive drive, Progress progress) {
+    // A name of its own each time: the old node is there until the new one is in use.
+    this(
+        at,
+        vmid,
+        drive,
+        progress,
+        "drive-" + drive.key() + "-" + Long.toString(System.nanoTime(), Character.MAX_RADIX));
+  }
+
+  private DiskMove(Workplace at, VmId vmid, Drive drive, Progress progress, String fresh) {
+    this.at = at;
+    this.vmid = vmid;
+    this.drive = drive;
+    this.progress = progress;
+    blocks = at.blocks(vmid);
+    job = JOB + drive.key();
+    this.fresh = fresh;
+  }
+
+  /**
+   * Makes the new volume and copies to it; it stays equal then.
+   *
+   * @param bytesPerSecond at most; 0 for no limit
+   */
+  Volume copy(
+      Volume old,
+      StorageId target,
+      Optional<DiskFormat> format,
+      long bytesPerSecond,
+      NewDisks allocated)
+      throws IOException, InterruptedException {
+    requireKept(drive, "move it");
+    new VolumeChains(at.storages()).require(VolumeChains.Operation.MOVE_RUNNING, old.id());
+    DiskFormat wanted =
+        format.isPresent() ? format.get() : at.storages().format(target, old.format());
+    Volume made = new GuestDisks(at).allocate(target, vmid, wanted, old.size(), progress);
+    allocated.add(made.id());
+    at.storages().activate(made.id());
+    progress.line(
+        drive.key() + ": copying '" + old.id() + "' to '" + made.id() + "', " + old.size());
+    String own =
+        blocks.top(drive.key()).orElseThrow(() -> new IOException("the VM has no " + drive.key()));
+    Image image = at.storages().image(made.id());
+    boolean equal = false;
+    try {
+      blocks.add(BlockNode.of(drive, image, fresh));
+      ZeroFilter zeros = new ZeroFilter(blocks, job);
+      String first = at.storages().allocatesZeroed(target) ? zeros.insert(fresh) : fresh;
+      blocks.whileStill(() -> mirror(own, first, "full", bytesPerSecond));
+      blocks.await(job, DiskCopy.percent(drive.key(), progress));
+      if (!first.equals(fresh)) {
+        blocks.whileStill(
+            () -> {
+              blocks.finishMirror(job);
+              zeros.finish(fresh);
+              mirror(own, fresh, "none", 0);
+              zeros.remove();
+            });
+        blocks.await(job, done -> {});
+      }
+      progress.line(drive.key() + ": both volumes are alike");
+      equal = true;
+      return made;
+    } finally {
+      if (!equal) {
+        giveUp();
+      }
+    }
+  }
+
+  /** Starts a mirror that passes the guest's writes on. Call while the guest is paused. */
+  private void mirror(String source, String target, String sync, long bytesPerSecond)
+      throws IOException, InterruptedException {
+    Map<String, Object> mirror = new HashMap<>();
+    mirror.put("device", source);
+    mirror.put("target", target);
+    mirror.put("sync", sync);
+    mirror.put("speed", bytesPerSecond);
+    mirror.put("copy-mode", "write-blocking");
+    mirror.put("on-source-error", "stop"); // it ends by giveUp alone
+    mirror.put("on-target-error", "stop");
+    blocks.start(job, "blockdev-mirror", mirror);
+  }
+
+  /** Refuses a disk whose content is another one for the guest than on its volume. */
+  public static void requireKept(Drive drive, String what) {
+    if (drive.forgets()) {
+      throw new Refused(drive.key() + " has snapshot=1, and the VM runs: shut it down to " + what);
+    }
+  }
+
+  /** Why it did not end with {@link Switchover#MOVED}. */
+  String reason() {
+    return reason;
+  }
+
+  /**
+   * Goes on until it is over, also when the task is stopped.
+   *
+   * @param moved the configuration with the copy
+   * @param stayed the one with the old volume
+   */
+  Switchover run(Switchover from, VmConfig moved, Whole.Work<VmConfig> stayed) {
+    Switchover stage = from;
+    while (!stage.over()) {
+      Switchover now = stage;
+      try {
+        stage = now.after(Whole.get(() -> carryOut(now, moved, stayed)));
+      } catch (IOException unknown) {
+        failed(String.valueOf(unknown.getMessage()));
+        stage = now.after(Outcome.UNKNOWN);
+      }
+    }
+    return stage;
+  }
+
+  private void failed(String why) {
+    reason = reason.isEmpty() ? why : reason;
+  }
+
+  private Outcome carryOut(Switchover stage, VmConfig moved, Whole.Work<VmConfig> stayed)
+      throws IOException, InterruptedException {
+    switch (stage) {
+      case NAME -> at.store().write(vmid, moved);
+      case SWITCH -> {
+        return use(CopiedDisks.volume(moved, drive.key()));
+      }
+      case RESTORE -> at.store().conclude(vmid, stayed.run());
+      case GIVE_UP -> giveUp();
+      case MOVED, STAYED, LATER -> throw new IllegalStateException("it is over");
+    }
+    return Outcome.DONE;
+  }
+
+  /** Has the guest use the new volume alone. */
+  private Outcome use(VolumeId copy) throws IOException, InterruptedException {
+    if (at.process(vmid).isEmpty()) {
+      failed("the VM ended during the move");
+      return Outcome.FAILED; // a QEMU that was killed may not have written all of the copy
+    }
+    String before = blocks.top(drive.key()).orElse("");
+    String error = before.equals(fresh) ? blocks.complete(job) : switchOver(copy);
+    if (blocks.top(drive.key()).filter(fresh::equals).isEmpty()) {
+      failed(error);
+      return Outcome.FAILED;
+    }
+    try {
+      blocks.cancel(job);
+      blocks.remove(before);
+    } catch (IOException kept) {
+      progress.line(drive.key() + ": QEMU keeps the old volume open: " + kept.getMessage());
+    }
+    return Outcome.DONE;
+  }
+
+  /**
+   * Completes the mirror once the copy is durable: a mirror flushes its target only when it becomes
+   * ready, and the guest's own flushes do not reach it.
+   *
+   * @return why it failed; empty when it did not
+   */
+  private String switchOver(VolumeId copy) throws IOException, InterruptedException {
+    String address = at.storages().address(copy);
+    Map<String, Object> node = BlockNode.of(drive, at.storages().image(copy), fresh);
+    AtomicReference<String> error = new AtomicReference<>("");
+    try (DurableWrites writes = DurableWrites.toExisting(address)) {
+      error.set(flushError(writes, node)); // most of it while the guest still runs
+      if (error.get().isEmpty()) {
+        blocks.whileStill(
+            () -> {
+              String last = flushError(writes, node);
+              error.set(last.isEmpty() ? blocks.complete(job) : last);
+            });
+      }
+    }
+    return error.get();
+  }
+
+  private String flushError(DurableWrites writes, Map<String, Object> node)
+      throws InterruptedException {
+    try {
+      writes.confirmInUse(blocks, node);
+      return "";
+    } catch (IOException failed) {
+      return String.valueOf(failed.getMessage());
+    }
+  }
+
+  /** Ends the copy. */
+  private void giveUp() throws IOException {
+    if (at.process(vmid).isPresent()) {
+      Whole.run(
+          () -> {
+            blocks.whileStill(() -> blocks.cancel(job));
+            new ZeroFilter(blocks, job).remove();
+            blocks.remove(fresh);
+          });
+    }
+  }
+
+  /**
+   * Ends the moves that a daemon left: the guest uses the volume that its configuration names, and
+   * a copy that it does not name is freed. Call with the guest's lock held.
+   *
+   * @param told hears what became of each disk
+   * @throws IOException when one has to wait
+   */
+  public static void endLeftOver(Workplace at, VmId vmid, Consumer<String> told)
+      throws IOException, InterruptedException {
+    Blocks blocks = at.blocks(vmid);
+    Set<String> jobs = blocks.jobs();
+    for (Drive drive : Drive.seen(at.config(vmid).values())) {
+      // A move with a filter has no job for a moment, between its two mirrors.
+      boolean begun =
+          jobs.contains(JOB + drive.key()) || new ZeroFilter(blocks, JOB + drive.key()).isLeft();
+      if (drive.volume().isPresent() && begun) {
+        String used = blocks.top(drive.key()).orElse("");
+        String copy =
+            blocks.nodes().stream()
+                .filter(
+                    node -> node.matches("drive-" + drive.key() + "(-.*)?") && !node.equals(used))
+                .findFirst()
+                .orElse(used);
+        told.accept(new DiskMove(at, vmid, drive, Progress.SILENT, copy).takeOver(used));
+      }
+    }
+  }
+
+  private String takeOver(String used) throws IOException, InterruptedException {
+    VmConfig config = at.config(vmid);
+    VolumeId named = drive.volume().orElseThrow();
+    String file = blocks.file(fresh);
+    boolean namesCopy = Image.isShownAs(at.storages().address(named), file);
+    at.store().write(vmid, config); // without quorum this fails at once, and holds nobody up
+    Switchover end =
+        run(Switchover.takenOver(namesCopy), config, () -> namesCopy ? with(config, used) : config);
+    if (end == Switchover.LATER) {
+      throw new IOException(reason);
+    }
+    if (end == Switchover.MOVED) {
+      return drive.key() + " is on '" + named + "': its move is done";
+    }
+    Set<VolumeId> kept = GuestDisks.owned(vmid, at.config(vmid));
+    for (VolumeId volume : at.storages().of(vmid)) {
+      if (kept.stream().noneMatch(volume::isSameAs)
+          && Image.isShownAs(at.storages().address(volume), file)) {
+        at.storages().free(volume);
+      }
+    }
+    return drive.key() + " stays where it is: its move is given up";
+  }
+
+  /** The configuration in which the drive is the unused volume that a node of QEMU has open. */
+  private VmConfig with(VmConfig config, String node) throws IOException, InterruptedException {
+    String file = blocks.file(node);
+    for (Map.Entry<String, String> option : config.values().entrySet()) {
+      Optional<VolumeId> id =
+          option.getKey().startsWith("unused")
+              ? GuestDisks.volumeOf(option.getValue())
+              : Optional.empty();
+      if (id.isPresent() && Image.isShownAs(at.storages().address(id.get()), file)) {
+        Volume old =
+            at.storages().find(id.get()).orElseThrow(() -> new IOException(file + " is gone"));
+        return Disks.renamed(config.without(option.getKey()), drive.volume().orElseThrow(), old);
+      }
+    }
+    reason =
+        drive.key()
+            + " names a copy that is not whole: set it to the unused disk that was '"
+            + file
+            + "'";
+    throw new IOException(reason);
+  }
+}

@@ -1,0 +1,293 @@
+package org.quorate.guest.disk;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.Pending;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.diskmove.Switchover;
+import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.Protection;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+
+/** What is done with a guest's disks as they are: they grow and move. */
+public final class Disks {
+  private final Workplace at;
+  private final DiskCopy copies;
+  private final long bytesPerSecond;
+
+  public Disks(Workplace at) {
+    this(at, 0);
+  }
+
+  private Disks(Workplace at, long bytesPerSecond) {
+    this.at = at;
+    this.bytesPerSecond = bytesPerSecond;
+    this.copies = new DiskCopy(at, bytesPerSecond);
+  }
+
+  /** The same, copying at most so many bytes a second; 0 for no limit. */
+  public Disks limited(long atMost) {
+    return new Disks(at, atMost);
+  }
+
+  /**
+   * Moves a disk to another storage, or gives it another format, also while its guest runs.
+   *
+   * @param key its option, {@code scsi0}
+   * @param format empty for the one it has, or the only one that the storage has
+   * @param delete whether the old volume is freed; else it is kept as unused
+   * @param digest what the configuration's digest must be; empty when any will do
+   */
+  public void move(
+      VmId vmid,
+      String key,
+      StorageId target,
+      Optional<DiskFormat> format,
+      boolean delete,
+      Optional<String> digest,
+      Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      boolean running = at.process(vmid).isPresent();
+      if (running) {
+        DiskMove.endLeftOver(at, vmid, progress::line);
+      }
+      VmConfig config = at.config(vmid);
+      ConfigChange.requireDigest(config, digest);
+      Workplace.requireUnlocked(vmid, config, false);
+      Drive drive = drive(vmid, config, key);
+      Volume old = existing(key, volume(drive));
+      boolean template = config.isTemplate();
+      requireMovable(drive, old, target, format, template);
+      if (delete && old.id().owner().isEmpty()) {
+        throw new Refused(
+            "'"
+                + old.id()
+                + "' stays on its server, or is no disk of VM "
+                + vmid
+                + ": move it without --delete");
+      }
+      if (delete && isInSnapshot(config, old.id())) {
+        throw new Refused(
+            key + " is needed by snapshots: delete them first, or move it without --delete");
+      }
+      if (delete) {
+        Protection.requireRemovable(vmid, config, List.of(old.id()));
+        new GuestDisks(at).requireNoNeed(List.of(old.id()));
+        at.storages().requireExclusive("free", old.id(), vmid);
+      }
+      if (running) {
+        requireMovableNow(vmid, drive);
+      }
+      Wish wish = new Wish(target, format, delete);
+      NewDisks allocated = NewDisks.of(at, vmid);
+      boolean done = false;
+      try {
+        allocated.replace(delete ? List.of(old.id()) : List.of());
+        if (running) {
+          moveNow(vmid, config, new DiskMove(at, vmid, drive, progress), old, wish, allocated);
+        } else {
+          Volume fresh =
+              copies.copy(
+                  key, old.id(), Optional.empty(), vmid, target, format, allocated::add, progress);
+          if (template && old.id().isBase() && at.storages().links(target)) {
+            allocated.add(fresh.id().asBase());
+            fresh = at.storages().toBase(fresh.id());
+          }
+          VmConfig moved = renamed(config, old.id(), fresh);
+          allocated.name(delete ? moved : GuestDisks.withUnused(moved, old.id()), config);
+        }
+        done = true;
+      } finally {
+        if (!done) {
+          allocated.undo();
+        }
+        new ActiveVolumes(at).release(vmid);
+      }
+      allocated.keepAndFree(progress);
+    }
+  }
+
+  /** As {@link Reassignment#give}. */
+  public void give(Reassignment.Place from, Reassignment.Place to, Progress progress)
+      throws IOException, InterruptedException {
+    new Reassignment(at).give(from, to, progress);
+  }
+
+  /** Where a disk goes, as what, and whether the old volume is freed. */
+  private record Wish(StorageId target, Optional<DiskFormat> format, boolean delete) {}
+
+  /** The configuration is written while both volumes are alike: whichever is used then is right. */
+  private void moveNow(
+      VmId vmid, VmConfig config, DiskMove move, Volume old, Wish wish, NewDisks allocated)
+      throws IOException, InterruptedException {
+    Volume fresh = move.copy(old, wish.target(), wish.format(), bytesPerSecond, allocated);
+    VmConfig moved = renamed(config, old.id(), fresh);
+    Switchover end =
+        move.run(Switchover.NAME, GuestDisks.withUnused(moved, old.id()), () -> config);
+    if (end == Switchover.STAYED) {
+      throw new IOException(move.reason());
+    }
+    allocated.mayBeNamed();
+    if (end == Switchover.LATER) {
+      throw new IOException(
+          move.reason() + "; the VM writes to both volumes until this node can end the move");
+    }
+    if (wish.delete()) {
+      at.store().write(vmid, moved);
+    }
+  }
+
+  private void requireMovableNow(VmId vmid, Drive drive) throws IOException {
+    if (!drive.bus().isGuests()) {
+      throw new Refused(drive.key() + " moves only while VM " + vmid + " is shut down");
+    }
+  }
+
+  private static void requireMovable(
+      Drive drive, Volume old, StorageId target, Optional<DiskFormat> format, boolean template) {
+    if (drive.bus() == Drive.Bus.TPMSTATE && format.filter(DiskFormat.QCOW2::equals).isPresent()) {
+      throw new InvalidInput(drive.key() + " can only be raw: leave format=qcow2 out");
+    }
+    // A linked clone becomes whole by it, and what was a template's disk an ordinary one.
+    boolean whole = old.id().origin().isEmpty() && (template || !old.id().isBase());
+    if (whole && target.equals(old.id().storage()) && format.orElse(old.format()) == old.format()) {
+      throw new InvalidInput(
+          drive.key() + " is on '" + target + "' already: give another storage or format");
+    }
+  }
+
+  private static boolean isInSnapshot(VmConfig config, VolumeId volume) {
+    return config.snapshots().stream()
+        .flatMap(name -> config.snapshot(name).stream())
+        .flatMap(values -> values.entrySet().stream())
+        .flatMap(option -> GuestDisks.drive(option.getKey(), option.getValue()).stream())
+        .anyMatch(drive -> drive.volume().filter(volume::equals).isPresent());
+  }
+
+  /**
+   * Makes a disk larger, of a running guest too.
+   *
+   * @param key its option, {@code scsi0}
+   * @param size the new size, {@code 40G}, or what is to be added, {@code +10G}
+   * @param digest what the configuration's digest must be; empty when any will do
+   */
+  public void resize(
+      VmId vmid,
+      String key,
+      String size,
+      Optional<String> digest,
+      boolean ignoreLock,
+      Progress progress)
+      throws IOException, InterruptedException {
+    boolean added = size.startsWith("+");
+    DiskSize given = DiskSize.parse(added ? size.substring(1) : size);
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      ConfigChange.requireDigest(config, digest);
+      Workplace.requireUnlocked(vmid, config, ignoreLock);
+      VolumeId id = growing(vmid, config, key);
+      Volume now = existing(key, id);
+      DiskSize wanted = added ? new DiskSize(now.size().bytes() + given.bytes()) : given;
+      if (wanted.compareTo(now.size()) < 0) {
+        throw new InvalidInput(
+            key + " is " + now.size() + " large and disks only grow: give a larger size, or +SIZE");
+      }
+      new GuestDisks(at).requireNoNeed(List.of(id));
+      if (at.process(vmid).isPresent()) {
+        Drive.of(key, config.get(key).orElse(""))
+            .ifPresent(drive -> DiskMove.requireKept(drive, "make it larger"));
+      }
+      // Without quorum its new size could not be noted: better known before it has one.
+      at.store().write(vmid, config);
+      Volume grown = grown(vmid, key, now, wanted);
+      at.store().write(vmid, renamed(config, id, grown));
+      progress.line(key + ": '" + id + "' is " + grown.size() + " large now");
+    }
+  }
+
+  private Volume grown(VmId vmid, String key, Volume now, DiskSize wanted)
+      throws IOException, InterruptedException {
+    boolean running = at.process(vmid).isPresent();
+    Volume grown = at.storages().grow(now.id(), wanted, running);
+    if (running) {
+      try (QmpClient qmp = at.qmp(vmid)) {
+        new ChangingQemu(qmp).size(key, grown.size().bytes());
+      }
+    }
+    return grown;
+  }
+
+  /** The configuration with a volume as it is now, wherever it is in use or will be. */
+  public static VmConfig renamed(VmConfig config, VolumeId old, Volume now) {
+    VmConfig changed = config;
+    for (Map.Entry<String, String> option : config.values().entrySet()) {
+      String value = renamed(option, old, now);
+      changed = value.equals(option.getValue()) ? changed : changed.with(option.getKey(), value);
+    }
+    Pending pending = config.pending();
+    for (Map.Entry<String, String> option : config.pending().values().entrySet()) {
+      pending = pending.with(option.getKey(), renamed(option, old, now));
+    }
+    return pending.equals(config.pending()) ? changed : changed.withPending(pending);
+  }
+
+  private static String renamed(Map.Entry<String, String> option, VolumeId old, Volume now) {
+    return GuestDisks.drive(option.getKey(), option.getValue())
+        .filter(drive -> drive.volume().filter(old::equals).isPresent())
+        .map(drive -> drive.allocated(now.id(), now.size()).toString())
+        .orElse(option.getValue());
+  }
+
+  private static VolumeId growing(VmId vmid, VmConfig config, String key) {
+    Drive drive = drive(vmid, config, key);
+    if (!drive.bus().isGuests()) {
+      throw new InvalidInput(key + " has the size that its content needs: it cannot be changed");
+    }
+    return volume(drive);
+  }
+
+  private static Drive drive(VmId vmid, VmConfig config, String key) {
+    String value =
+        config
+            .get(key)
+            .orElseThrow(
+                () -> new InvalidInput("VM " + vmid + " has no disk '" + Quoted.of(key) + "'"));
+    return Drive.of(key, value)
+        .filter(drive -> !drive.cdrom())
+        .orElseThrow(() -> new InvalidInput("'" + Quoted.of(key) + "' is not a disk"));
+  }
+
+  private static VolumeId volume(Drive drive) {
+    return drive
+        .volume()
+        .orElseThrow(
+            () -> new InvalidInput(drive.key() + " is a device of the host, not a volume"));
+  }
+
+  private Volume existing(String key, VolumeId id) throws IOException {
+    return at.storages()
+        .find(id)
+        .orElseThrow(() -> new Refused(key + ": volume '" + id + "' does not exist on this node"));
+  }
+}

@@ -1,0 +1,215 @@
+package org.quorate.guest.disk;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.RecoveryListener;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.Reassignments;
+import org.quorate.guest.files.Reassignments.Note;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.Protection;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+
+/**
+ * A disk that one guest of this node gives to another. At every moment at most one configuration
+ * names it; if a daemon dies in between, the next one gives it to the guest whose name it bears.
+ */
+public final class Reassignment {
+  private static final String UNUSED = "unused[0-9]{1,3}";
+
+  private final Workplace at;
+  private final Reassignments notes;
+
+  public Reassignment(Workplace at) {
+    this.at = at;
+    this.notes = new Reassignments(at.settings().moves());
+  }
+
+  /**
+   * A disk as an option of a guest.
+   *
+   * @param digest what the configuration's digest must be; empty when any will do
+   */
+  public record Place(VmId vmid, String key, Optional<String> digest) {}
+
+  /**
+   * @param to whose option is free
+   */
+  public void give(Place from, Place to, Progress progress)
+      throws IOException, InterruptedException {
+    if (from.vmid().equals(to.vmid())) {
+      throw new InvalidInput("VM " + to.vmid() + " has the disk already: give another VM");
+    }
+    boolean ordered = from.vmid().value() < to.vmid().value();
+    try (GuestLocks.Held first = at.lock(ordered ? from.vmid() : to.vmid());
+        GuestLocks.Held second = at.lock(ordered ? to.vmid() : from.vmid())) {
+      VmConfig giver = read(from);
+      VmConfig taker = read(to);
+      String value =
+          giver
+              .get(from.key())
+              .orElseThrow(
+                  () ->
+                      new InvalidInput(
+                          "VM " + from.vmid() + " has no disk '" + Quoted.of(from.key()) + "'"));
+      VolumeId disk = disk(from, giver, value);
+      requirePlace(from, to, taker);
+      Protection.requireOff(from.vmid(), giver, "reassign its disk '" + disk + "'");
+      VmConfig without = giver.without(from.key());
+      if (GuestDisks.owned(from.vmid(), without).contains(disk)) {
+        throw new Refused(
+            "'" + disk + "' is needed by snapshots or other options of VM " + from.vmid());
+      }
+      at.storages().requireExclusive("reassign", disk, from.vmid());
+      List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
+      Note note = new Note(from.vmid(), from.key(), to.vmid(), to.key(), value, others);
+      at.store().write(from.vmid(), giver); // without quorum it is refused here, at once
+      notes.write(note);
+      Volume given;
+      try {
+        at.store().write(from.vmid(), without);
+        given = at.storages().give(disk, to.vmid());
+      } catch (IOException | InvalidInput refused) {
+        at.store().conclude(from.vmid(), giver);
+        notes.remove(note);
+        throw refused;
+      }
+      at.store().conclude(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
+      notes.remove(note);
+      progress.line(
+          "'"
+              + disk
+              + "' of VM "
+              + from.vmid()
+              + " is "
+              + to.key()
+              + " of VM "
+              + to.vmid()
+              + " now, as '"
+              + given.id()
+              + "'");
+    }
+  }
+
+  private List<Volume> volumes(StorageId storage, VmId owner) throws IOException {
+    return at.storages().list(storage).stream()
+        .filter(volume -> volume.id().owner().filter(owner::equals).isPresent())
+        .toList();
+  }
+
+  /** Names the disks of reassignments that did not come to their end. */
+  public void endLeftOver(Cluster cluster, RecoveryListener findings)
+      throws IOException, InterruptedException {
+    for (Note note : notes.all()) {
+      try (GuestLocks.Held giver = at.locks().take(note.giver(), Duration.ZERO);
+          GuestLocks.Held taker = at.locks().take(note.taker(), Duration.ZERO)) {
+        if (giver != null && taker != null && cluster.quorate() && notes.all().contains(note)) {
+          end(note, findings);
+          notes.remove(note);
+        }
+      }
+    }
+  }
+
+  private void end(Note note, RecoveryListener findings) throws IOException {
+    VolumeId disk =
+        GuestDisks.volumeOf(note.value())
+            .orElseThrow(() -> new IOException(note.value() + " is no disk"));
+    Consumer<String> told = what -> findings.found(note.giver(), what);
+    Optional<Volume> stayed = at.storages().find(disk);
+    if (stayed.isPresent()) {
+      name(note.giver(), note.from(), note.value(), stayed.get(), told);
+      return;
+    }
+    for (Volume volume : volumes(disk.storage(), note.taker())) {
+      if (!note.others().contains(volume.id())) {
+        name(note.taker(), note.to(), note.value(), volume, told);
+      }
+    }
+  }
+
+  /**
+   * As an unused disk where its option was taken meanwhile, or the guest was started without it.
+   */
+  private void name(VmId vmid, String key, String before, Volume disk, Consumer<String> told)
+      throws IOException {
+    VmConfig config = at.store().read(vmid).orElse(null);
+    if (config == null) {
+      told.accept("VM " + vmid + " has left this node: 'qm disk rescan' finds '" + disk.id() + "'");
+    } else if (GuestDisks.named(config).stream().noneMatch(disk.id()::isSameAs)) {
+      boolean free = config.get(key).isEmpty() && at.process(vmid).isEmpty();
+      at.store()
+          .write(
+              vmid,
+              free
+                  ? config.with(key, value(key, before, disk))
+                  : GuestDisks.withUnused(config, disk.id()));
+      told.accept("'" + disk.id() + "' is " + (free ? key : "an unused disk") + " of VM " + vmid);
+    }
+  }
+
+  private VmConfig read(Place place) throws IOException {
+    VmConfig config = at.config(place.vmid());
+    ConfigChange.requireDigest(config, place.digest());
+    Workplace.requireUnlocked(place.vmid(), config, false);
+    if (at.process(place.vmid()).isPresent() && !place.key().matches(UNUSED)) {
+      throw new Refused(
+          "VM "
+              + place.vmid()
+              + " is running: shut it down, or use an unused disk of it, as unused0");
+    }
+    return config;
+  }
+
+  private static VolumeId disk(Place from, VmConfig giver, String value) {
+    VolumeId disk =
+        GuestDisks.disk(from.vmid(), giver.values(), from.key())
+            .orElseThrow(
+                () ->
+                    new InvalidInput(
+                        from.key() + " of VM " + from.vmid() + " is no disk of its own: " + value));
+    if (disk.isBase()) {
+      throw new Refused("'" + disk + "' is a template's disk, which stays: clone the template");
+    }
+    return disk;
+  }
+
+  private static void requirePlace(Place from, Place to, VmConfig taker) {
+    boolean unused = to.key().matches(UNUSED);
+    boolean drive = to.key().matches("(ide|sata|scsi|virtio)[0-9]+") || to.key().equals(from.key());
+    if (!unused && !drive) {
+      throw new InvalidInput(from.key() + " cannot become '" + Quoted.of(to.key()) + "'");
+    }
+    if (taker.get(to.key()).isPresent() || taker.pending().concerns(to.key())) {
+      throw new Refused(
+          "VM " + to.vmid() + " has a disk '" + to.key() + "': give another one, as --target-disk");
+    }
+    if (taker.isTemplate()) {
+      throw new Refused("VM " + to.vmid() + " is a template, whose disks stay as they are");
+    }
+  }
+
+  /** What was said of the disk stays, unless it is unused. */
+  private static String value(String key, String before, Volume given) {
+    if (key.matches(UNUSED)) {
+      return given.id().toString();
+    }
+    Drive drive = Drive.of(key, before).orElseThrow();
+    return drive.allocated(given.id(), given.size()).toString();
+  }
+}

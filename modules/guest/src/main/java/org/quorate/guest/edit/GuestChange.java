@@ -1,0 +1,208 @@
+package org.quorate.guest.edit;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.config.Pending;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.config.VmOption;
+import org.quorate.guest.hotplug.HotChange;
+import org.quorate.guest.hotplug.HotChanges;
+import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.Protection;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.storage.VolumeId;
+
+/**
+ * Carries out one {@link ConfigChange}. What a running guest has to be told is first written down
+ * as pending, then done, then made part of the options in force: whatever fails in between, the
+ * file says what is so and what is still to come.
+ */
+public final class GuestChange {
+  private final Workplace at;
+  private final GuestEdit edit;
+  private final GuestDisks disks;
+  private final HotPlug hotPlug;
+
+  public GuestChange(Workplace at, GuestEdit edit, LaunchPlanner launches) {
+    this.at = at;
+    this.edit = edit;
+    this.disks = new GuestDisks(at);
+    this.hotPlug = new HotPlug(at, launches);
+  }
+
+  /** Call with the guest's lock held. */
+  public void apply(VmId vmid, ConfigChange wanted, Progress progress)
+      throws IOException, InterruptedException {
+    VmConfig config = at.config(vmid);
+    ConfigChange.requireDigest(config, wanted.digest());
+    Workplace.requireUnlocked(vmid, config, wanted.ignoreLock());
+    GuestEdit.requireKnown(config, wanted.delete());
+    GuestEdit.requireKnown(config, wanted.revert());
+    SortedMap<String, String> values = edit.checked(vmid, wanted.set());
+    Protection.requireDisksKept(vmid, config, wanted.delete(), values);
+    boolean running = at.process(vmid).isPresent();
+    SortedSet<VolumeId> freed = new TreeSet<>();
+    NewDisks fresh = NewDisks.of(at, vmid);
+    Map<String, List<HotChange>> steps = new LinkedHashMap<>();
+    VmConfig before = config;
+    VmConfig changed = reverted(config, wanted.revert());
+    List<VolumeId> ordinary = new ArrayList<>();
+    boolean written = false;
+    try {
+      if (config.isTemplate() && isOrdinary(wanted, values)) {
+        before = Clones.ordinary(at, vmid, config, ordinary);
+        changed = reverted(before, wanted.revert());
+      }
+      for (String key : wanted.delete()) {
+        changed =
+            running && waits(changed, key, Optional.empty(), steps)
+                ? changed.withPending(changed.pending().deleting(key, wanted.force()))
+                : deleted(vmid, changed, key, wanted.force(), freed);
+      }
+      for (Map.Entry<String, String> entry :
+          edit.furnished(vmid, values, fresh::add, progress).entrySet()) {
+        String key = entry.getKey();
+        changed =
+            running && waits(changed, key, Optional.of(entry.getValue()), steps)
+                ? changed.withPending(changed.pending().with(key, entry.getValue()))
+                : settled(edit.with(vmid, changed, key, entry.getValue()), key);
+      }
+      changed = running ? changed : edit.pendingApplied(vmid, changed, freed);
+      changed = nothingLost(vmid, before, changed, freed);
+      disks.requireFreeable(freed);
+      fresh.replace(freed);
+      fresh.name(changed, config);
+      written = true;
+    } finally {
+      if (!written) {
+        fresh.undo();
+        for (VolumeId disk : fresh.isInDoubt() ? List.<VolumeId>of() : ordinary) {
+          at.storages().toBase(disk);
+        }
+      }
+    }
+    fresh.keepAndFree(progress);
+    VmConfig now = carriedOut(vmid, steps, progress);
+    if (Stream.concat(values.keySet().stream(), wanted.delete().stream())
+        .anyMatch(GuestChange::isDrive)) {
+      new ActiveVolumes(at).release(vmid);
+    }
+    tellWaiting(now, wanted, progress);
+    OptionWarnings.tell(new TreeMap<>(now.pending().over(now.values())), values.keySet(), progress);
+  }
+
+  private static boolean isDrive(String key) {
+    return VmOption.of(key)
+        .filter(option -> option.kind() instanceof VmOption.Kind.Disk)
+        .isPresent();
+  }
+
+  /** Whether a template becomes a guest that can be started. */
+  private static boolean isOrdinary(ConfigChange wanted, Map<String, String> values) {
+    return wanted.delete().contains("template") || Flag.isOff(values.getOrDefault("template", ""));
+  }
+
+  /**
+   * Whether a running guest does not have the change by its being written down.
+   *
+   * @param steps takes what QEMU is to be told, by option
+   */
+  private static boolean waits(
+      VmConfig config, String key, Optional<String> value, Map<String, List<HotChange>> steps) {
+    Optional<List<HotChange>> toTell = HotChanges.of(config.values(), key, value);
+    steps.remove(key);
+    if (toTell.isPresent() && !toTell.get().isEmpty()) {
+      steps.put(key, toTell.get());
+    }
+    return toTell.isEmpty() || !toTell.get().isEmpty();
+  }
+
+  private VmConfig deleted(
+      VmId vmid, VmConfig config, String key, boolean force, SortedSet<VolumeId> freed) {
+    boolean free = force || key.startsWith("unused");
+    return settled(
+        free ? GuestEdit.freeing(vmid, config, key, freed) : edit.without(vmid, config, key), key);
+  }
+
+  /** The configuration with nothing to come for an option that has its value now. */
+  private static VmConfig settled(VmConfig config, String key) {
+    return config.withPending(config.pending().without(key));
+  }
+
+  /** A disk that only a pending change named is kept as unused when that change is given up. */
+  public static VmConfig nothingLost(
+      VmId vmid, VmConfig before, VmConfig after, SortedSet<VolumeId> freed) {
+    Set<VolumeId> named = GuestDisks.owned(vmid, after);
+    freed.removeIf(volume -> named.stream().anyMatch(volume::isSameAs));
+    VmConfig kept = after;
+    for (VolumeId volume : new TreeSet<>(GuestDisks.owned(vmid, before))) {
+      boolean lost = named.stream().noneMatch(volume::isSameAs) && !freed.contains(volume);
+      kept = lost ? GuestDisks.withUnused(kept, volume) : kept;
+    }
+    return kept;
+  }
+
+  private static VmConfig reverted(VmConfig config, List<String> keys) {
+    Pending pending = config.pending();
+    for (String key : keys) {
+      pending = pending.without(key);
+    }
+    return config.withPending(pending);
+  }
+
+  /** Tells QEMU what it can take at once; the configuration as it is then. */
+  private VmConfig carriedOut(VmId vmid, Map<String, List<HotChange>> steps, Progress progress)
+      throws IOException, InterruptedException {
+    VmConfig config = at.config(vmid);
+    VmConfig changed = config;
+    SortedSet<VolumeId> freed = new TreeSet<>();
+    for (Map.Entry<String, List<HotChange>> step : steps.entrySet()) {
+      String key = step.getKey();
+      Optional<String> obstacle = hotPlug.change(vmid, changed.values(), step.getValue());
+      if (obstacle.isPresent()) {
+        progress.line(key + ": not while the VM runs: " + obstacle.get());
+        continue;
+      }
+      String value = changed.pending().values().get(key);
+      changed =
+          value == null
+              ? deleted(vmid, changed, key, changed.pending().forced().contains(key), freed)
+              : settled(edit.with(vmid, changed, key, value), key);
+    }
+    if (!changed.text().equals(config.text())) {
+      disks.drop(vmid, changed, freed, progress);
+    }
+    return changed;
+  }
+
+  /** Names what the guest does not have yet. */
+  private static void tellWaiting(VmConfig config, ConfigChange wanted, Progress progress) {
+    SortedSet<String> waiting = new TreeSet<>(wanted.set().keySet());
+    waiting.addAll(wanted.delete());
+    waiting.removeIf(key -> !config.pending().concerns(key.equals("cdrom") ? "ide2" : key));
+    if (!waiting.isEmpty()) {
+      progress.line(
+          String.join(", ", waiting)
+              + (waiting.size() == 1 ? " takes" : " take")
+              + " effect when the VM is started next");
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package org.quorate.guest.edit;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.UUID;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.Creation;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.MachineType;
+import org.quorate.guest.config.Net;
+import org.quorate.guest.config.OsType;
+import org.quorate.guest.config.Smbios;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.vm.Guests;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+
+/** Makes guests: takes the id, allocates the disks, then writes the configuration. */
+public final class GuestCreation {
+  private final Workplace at;
+  private final GuestEdit edit;
+
+  public GuestCreation(Workplace at, GuestEdit edit) {
+    this.at = at;
+    this.edit = edit;
+  }
+
+  /** As {@link Guests#checkCreate}. */
+  public void check(VmId vmid, Map<String, String> options) throws IOException {
+    edit.checked(vmid, options);
+    NodeName owner = at.store().everywhere().get(vmid);
+    if (owner != null) {
+      throw new Refused("VM " + vmid + " already exists on node '" + owner + "'");
+    }
+  }
+
+  public void create(VmId vmid, Map<String, String> options, Progress progress)
+      throws IOException, InterruptedException {
+    SortedMap<String, String> values = edit.checked(vmid, options);
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      NewDisks made = take(vmid);
+      boolean created = false;
+      try {
+        SortedMap<String, String> all = edit.furnished(vmid, values, made::add, progress);
+        defaults(all);
+        VmConfig config = VmConfig.empty();
+        for (Map.Entry<String, String> option : all.entrySet()) {
+          config = edit.with(vmid, config, option.getKey(), option.getValue());
+        }
+        made.name(config);
+        created = true;
+        made.keep();
+        OptionWarnings.tell(config.values(), values.keySet(), progress);
+      } finally {
+        if (!created) {
+          made.undo();
+        }
+      }
+    }
+  }
+
+  private NewDisks take(VmId vmid) throws IOException, InterruptedException {
+    try {
+      return NewDisks.ofNew(at, vmid, "create", vmid);
+    } catch (FileAlreadyExistsException taken) {
+      NodeName owner = at.store().everywhere().get(vmid);
+      throw new Refused(
+          "VM " + vmid + " already exists" + (owner == null ? "" : " on node '" + owner + "'"));
+    }
+  }
+
+  /** What a new guest gets when the administrator said nothing about it. */
+  private void defaults(SortedMap<String, String> values) throws IOException, InterruptedException {
+    values.putIfAbsent("smbios1", Smbios.of(UUID.randomUUID()).toString());
+    if (Flag.isOn(values.getOrDefault("vmgenid", "1"))) {
+      values.put("vmgenid", UUID.randomUUID().toString());
+    }
+    String series = at.probe().host().version().machine();
+    values.put("meta", Creation.meta(series, Instant.now()));
+    if (OsType.isWindows(values)) {
+      // Windows takes the devices of another machine version for new ones.
+      values.put("machine", MachineType.pinned(values.getOrDefault("machine", ""), series));
+    }
+    List<String> order = new ArrayList<>();
+    List<Drive> drives = Drive.seen(values);
+    drives.stream().filter(drive -> !drive.cdrom()).limit(1).map(Drive::key).forEach(order::add);
+    drives.stream().filter(Drive::cdrom).limit(1).map(Drive::key).forEach(order::add);
+    Net.in(values).stream().limit(1).map(net -> "net" + net.index()).forEach(order::add);
+    if (!order.isEmpty() && !values.containsKey("bootdisk")) {
+      values.putIfAbsent("boot", "order=" + String.join(";", order));
+    }
+  }
+}

@@ -1,0 +1,280 @@
+package org.quorate.guest.edit;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.guest.config.DeviceText;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.MacAddress;
+import org.quorate.guest.config.Net;
+import org.quorate.guest.config.OptionCheck;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.config.VmOption;
+import org.quorate.guest.importing.ImportSources;
+import org.quorate.guest.qemu.UefiFirmware;
+import org.quorate.guest.runtime.HostResources;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.Protection;
+import org.quorate.guest.volume.SharedDiskCheck;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
+import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+
+/**
+ * What administrators write becomes what the file keeps: values checked, disks allocated, card
+ * addresses made, replaced disks kept as {@code unusedN}.
+ */
+public final class GuestEdit {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final Workplace at;
+
+  public GuestEdit(Workplace at) {
+    this.at = at;
+  }
+
+  /**
+   * The values in the form the file keeps, disks still to be allocated.
+   *
+   * @throws InvalidInput when one is wrong; nothing was done
+   */
+  SortedMap<String, String> checked(VmId vmid, Map<String, String> given) throws IOException {
+    SortedMap<String, String> values = new TreeMap<>();
+    for (Map.Entry<String, String> entry : given.entrySet()) {
+      boolean cdrom = entry.getKey().equals("cdrom");
+      String key = cdrom ? "ide2" : entry.getKey();
+      String value = entry.getValue();
+      String form = cdrom && !value.contains("media=") ? value + ",media=cdrom" : value;
+      if (values.put(key, DeviceText.of(key, OptionCheck.normal(key, form))) != null) {
+        throw new InvalidInput("option '" + key + "' is given twice");
+      }
+    }
+    for (Drive drive : Drive.in(values)) {
+      check(vmid, drive);
+    }
+    values.forEach(
+        (key, value) -> {
+          if (key.startsWith("unused")) {
+            GuestDisks.volumeOf(value).ifPresent(VolumeId::requireDrive);
+          }
+        });
+    return values;
+  }
+
+  private void check(VmId vmid, Drive drive) throws IOException {
+    Optional<Drive.NewDisk> fresh = drive.newDisk();
+    if (fresh.isPresent()) {
+      at.storages().requireImages(fresh.get().storage());
+      if (drive.bus() == Drive.Bus.TPMSTATE && fresh.get().format() != DiskFormat.RAW) {
+        throw new InvalidInput(drive.key() + " can only be raw: leave format=qcow2 out");
+      }
+    }
+    Optional<VolumeId> volume = drive.volume();
+    // Earlier releases stored import-from without acting on it; such a line may be sent back.
+    boolean known = volume.isPresent() && isNamed(at.store().read(vmid), volume.get());
+    if (drive.importFrom().isPresent() && !(known && isStored(vmid, drive))) {
+      new ImportSources(at).check(vmid, drive);
+    }
+    if (volume.isPresent()) {
+      volume.get().requireDrive();
+      if (volume.get().owner().filter(owner -> !owner.equals(vmid)).isPresent()) {
+        throw new InvalidInput(
+            drive.key() + ": volume '" + volume.get() + "' belongs to another VM");
+      }
+      boolean disk =
+          volume.get().owner().isPresent()
+              || at.storages().definition(volume.get().storage()).offersLuns();
+      if (disk && !known) {
+        at.storages().requireImages(volume.get().storage());
+        at.storages().requireNoBaseOfStorage(volume.get());
+      }
+      if (at.storages().find(volume.get()).isEmpty()) {
+        throw new InvalidInput(
+            drive.key()
+                + ": volume '"
+                + volume.get()
+                + "' does not exist: use STORAGE:SIZE to allocate a new disk");
+      }
+    }
+    Optional<VmId> other = new SharedDiskCheck(at).otherThanOfNew(vmid, drive);
+    if (other.isPresent()) {
+      throw new InvalidInput(
+          drive.key()
+              + ": VM "
+              + other.get()
+              + " has this disk already: add shared=1 if both may write to it");
+    }
+  }
+
+  private boolean isStored(VmId vmid, Drive drive) throws IOException {
+    return at.config(vmid)
+        .get(drive.key())
+        .flatMap(value -> GuestDisks.drive(drive.key(), value))
+        .filter(stored -> stored.importFrom().equals(drive.importFrom()))
+        .isPresent();
+  }
+
+  /**
+   * Allocates the new disks among the values and makes the missing card addresses.
+   *
+   * @param allocated collects the volumes made, also when this fails half-way
+   */
+  SortedMap<String, String> furnished(
+      VmId vmid, SortedMap<String, String> values, NewDisks.Taker allocated, Progress progress)
+      throws IOException, InterruptedException {
+    SortedMap<String, String> furnished = new TreeMap<>(values);
+    for (Drive drive : Drive.in(values)) {
+      Optional<Drive.NewDisk> fresh = drive.newDisk();
+      if (drive.isImport()) {
+        Volume volume = new ImportSources(at).copy(vmid, drive, allocated, progress);
+        furnished.put(drive.key(), drive.allocated(volume.id(), volume.size()).toString());
+      } else if (fresh.isPresent()) {
+        Drive.NewDisk disk = fresh.get();
+        // One that was there is not to be undone.
+        Optional<VmConfig> before = disk.seed() ? at.store().read(vmid) : Optional.empty();
+        Volume volume =
+            disk.seed()
+                ? at.storages().seed(disk.storage(), vmid, disk.format(), disk.size())
+                : new GuestDisks(at)
+                    .allocate(disk.storage(), vmid, disk.format(), disk.size(), progress);
+        if (!isNamed(before, volume.id())) {
+          allocated.add(volume.id());
+        }
+        progress.line(drive.key() + ": allocated '" + volume.id() + "', " + volume.size());
+        if (drive.bus() == Drive.Bus.EFIDISK) {
+          furnishFirmware(drive, volume);
+        }
+        furnished.put(drive.key(), drive.allocated(volume.id(), volume.size()).toString());
+      } else if (drive.volume().isPresent() && drive.properties().get("size").isEmpty()) {
+        DiskSize size = at.storages().find(drive.volume().get()).orElseThrow().size();
+        furnished.put(drive.key(), drive.allocated(drive.volume().get(), size).toString());
+      }
+    }
+    for (Net net : Net.in(values)) {
+      if (net.mac().isEmpty()) {
+        MacAddress mac = MacAddress.of(at.settings().macPrefix(), RANDOM.nextInt(1 << 24));
+        furnished.put("net" + net.index(), net.with(mac).toString());
+      }
+    }
+    return furnished;
+  }
+
+  private static boolean isNamed(Optional<VmConfig> before, VolumeId volume) {
+    return before.stream().anyMatch(config -> GuestDisks.references(config).contains(volume));
+  }
+
+  /** Variables that the firmware can begin with; it refuses an empty chip. */
+  private void furnishFirmware(Drive drive, Volume volume)
+      throws IOException, InterruptedException {
+    UefiFirmware firmware = UefiFirmware.of(drive);
+    HostResources.require(List.of(firmware.need()));
+    new DiskCopy(at)
+        .fill(drive.key(), List.of("-f", "raw", firmware.variables()), volume, Progress.SILENT);
+  }
+
+  /** The configuration with a value set; a disk that it replaces is kept as unused. */
+  public VmConfig with(VmId vmid, VmConfig config, String key, String value) {
+    if (key.equals("description")) {
+      return config.withDescription(value);
+    }
+    Optional<Drive> drive = Drive.of(key, value);
+    VmConfig kept = drive.isPresent() ? without(vmid, config, key) : config;
+    Optional<VolumeId> attached = drive.flatMap(Drive::volume);
+    for (Map.Entry<String, String> option : kept.values().entrySet()) {
+      boolean stale =
+          attached.isPresent()
+              && option.getKey().startsWith("unused")
+              && GuestDisks.volumeOf(option.getValue())
+                  .filter(attached.get()::isSameAs)
+                  .isPresent();
+      kept = stale ? kept.without(option.getKey()) : kept;
+    }
+    return kept.with(key, value);
+  }
+
+  /** The configuration without an option; the guest's disk in it is kept as unused. */
+  VmConfig without(VmId vmid, VmConfig config, String key) {
+    if (key.equals("description")) {
+      return config.withDescription("");
+    }
+    VmConfig bare = config.without(key);
+    Optional<VolumeId> volume = GuestDisks.disk(vmid, config.values(), key);
+    return volume.isPresent() && !GuestDisks.references(bare).contains(volume.get())
+        ? GuestDisks.withUnused(bare, volume.get())
+        : bare;
+  }
+
+  /**
+   * The configuration without an option whose disk, if it is one, is to be freed.
+   *
+   * @param freed collects the disk
+   */
+  static VmConfig freeing(VmId vmid, VmConfig config, String key, Collection<VolumeId> freed) {
+    Optional<VolumeId> disk = GuestDisks.disk(vmid, config.values(), key);
+    if (disk.isPresent() && Protection.covers(config, disk.get())) {
+      // The removal was pending when the protection was set.
+      return GuestDisks.withUnused(config.without(key), disk.get());
+    }
+    disk.ifPresent(freed::add);
+    return key.equals("description") ? config.withDescription("") : config.without(key);
+  }
+
+  /**
+   * The configuration as the next start has it.
+   *
+   * @param freed collects the disks that are to be freed once it is written
+   */
+  public VmConfig pendingApplied(VmId vmid, VmConfig config, Collection<VolumeId> freed) {
+    VmConfig applied = config;
+    for (String key : config.pending().deletes()) {
+      applied =
+          config.pending().forced().contains(key)
+              ? freeing(vmid, applied, key, freed)
+              : without(vmid, applied, key);
+    }
+    for (Map.Entry<String, String> change : config.pending().values().entrySet()) {
+      applied = with(vmid, applied, change.getKey(), change.getValue());
+    }
+    // A disk that was replaced by itself, only with other properties, is not unused.
+    for (Map.Entry<String, String> entry : applied.values().entrySet()) {
+      boolean stale =
+          entry.getKey().startsWith("unused")
+              && usedElsewhere(applied, entry.getKey(), entry.getValue());
+      applied = stale ? applied.without(entry.getKey()) : applied;
+    }
+    applied = applied.withPending(VmConfig.empty().pending());
+    freed.removeAll(GuestDisks.owned(vmid, applied));
+    return applied;
+  }
+
+  private static boolean usedElsewhere(VmConfig config, String unused, String value) {
+    return GuestDisks.references(config.without(unused))
+        .contains(GuestDisks.volumeOf(value).orElse(null));
+  }
+
+  /** Refuses keys that neither are options nor stand in the file. */
+  static void requireKnown(VmConfig config, List<String> keys) {
+    for (String key : keys) {
+      boolean known =
+          VmOption.of(key).isPresent()
+              || config.get(key).isPresent()
+              || config.pending().values().containsKey(key);
+      if (!known) {
+        throw new InvalidInput("'" + Quoted.of(key) + "' is not an option of a VM");
+      }
+    }
+  }
+}

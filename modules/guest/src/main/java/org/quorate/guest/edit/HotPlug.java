@@ -1,0 +1,157 @@
+package org.quorate.guest.edit;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.guest.config.Net;
+import org.quorate.guest.hotplug.HotChange;
+import org.quorate.guest.hotplug.Parts;
+import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.hotplug.qmp.PluggingQemu;
+import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qemu.Tap;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.HostResources;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.CdImages;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
+
+/** Carries changes out in a guest that runs. */
+final class HotPlug {
+  private final Workplace at;
+  private final LaunchPlanner launches;
+
+  HotPlug(Workplace at, LaunchPlanner launches) {
+    this.at = at;
+    this.launches = launches;
+  }
+
+  /**
+   * Carries out the steps of one changed option. Call with the guest's lock held.
+   *
+   * @param now the options in force
+   * @return why it could not be done, in words; empty when it was
+   */
+  Optional<String> change(VmId vmid, SortedMap<String, String> now, List<HotChange> steps)
+      throws InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      for (HotChange step : steps) {
+        Optional<String> obstacle = change(vmid, now, qmp, step);
+        if (obstacle.isPresent()) {
+          return obstacle;
+        }
+      }
+      return Optional.empty();
+    } catch (IOException | InvalidInput | Refused refused) {
+      return Optional.of(String.valueOf(refused.getMessage()));
+    }
+  }
+
+  private Optional<String> change(
+      VmId vmid, SortedMap<String, String> now, QmpClient qmp, HotChange step)
+      throws IOException, InterruptedException {
+    ChangingQemu qemu = new ChangingQemu(qmp);
+    switch (step) {
+      case HotChange.Medium(String drive, Optional<VolumeId> volume) ->
+          qemu.medium(
+              drive, volume.isEmpty() ? Optional.empty() : Optional.of(image(volume.get())));
+      case HotChange.Speed(String drive, var limits) -> qemu.speed(drive, limits);
+      case HotChange.Link(int card, boolean up) -> {
+        at.taps().link(Tap.name(vmid, card), up);
+        qemu.link(card, up);
+      }
+      case HotChange.Balloon(long bytes) -> qemu.balloon(bytes);
+      case HotChange.Boot(var places) -> qemu.boot(places);
+      case HotChange.Rate(Net card) ->
+          at.taps().limit(Tap.name(vmid, card.index()), card.bytesPerSecond());
+      case HotChange.Plug(Net card) -> {
+        return plug(vmid, card);
+      }
+      case HotChange.Device(String key, Optional<String> value) -> {
+        SortedMap<String, String> then = new TreeMap<>(now);
+        then.remove(key);
+        value.ifPresent(text -> then.put(key, text));
+        return exchange(vmid, now, then, qmp);
+      }
+      case HotChange.Processors(int count) -> new PluggingQemu(qmp).processors(count);
+      case HotChange.Memory(long mebibytes) -> new PluggingQemu(qmp).memory(mebibytes);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> plug(VmId vmid, Net card) throws IOException, InterruptedException {
+    String bridge = card.bridge().orElseThrow();
+    Integer mtu = at.taps().bridges().get(bridge);
+    if (mtu == null) {
+      return Optional.of(at.taps().absence(bridge));
+    }
+    Tap tap = Tap.of(vmid, card, bridge, card.mac().orElseThrow(), OptionalInt.of(mtu));
+    return at.taps().plug(tap)
+        ? Optional.empty()
+        : Optional.of("bridge '" + bridge + "' has another MTU");
+  }
+
+  /** Gives the guest what a start with the new options would, and takes what it would not have. */
+  private Optional<String> exchange(
+      VmId vmid, SortedMap<String, String> now, SortedMap<String, String> then, QmpClient qmp)
+      throws IOException, InterruptedException {
+    QemuProcess process =
+        at.process(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
+    Hardware running = Hardware.of(process.argv());
+    Set<String> missing = new HashSet<>(new CdImages(at).missing(now).keySet());
+    Launch before =
+        launches.of(vmid, running.over(CdImages.ejected(now, missing)), Optional.empty(), true);
+    missing.removeIf(key -> !Objects.equals(now.get(key), then.get(key)));
+    Launch after =
+        launches.of(vmid, running.over(CdImages.ejected(then, missing)), Optional.empty(), true);
+    Optional<Parts> parts = Parts.between(before.argv(), after.argv());
+    if (parts.isEmpty()) {
+      return Optional.of("it changes more of the machine than can come and go");
+    }
+    HostResources.require(after.needs());
+    List<Tap> cables = after.taps().stream().filter(t -> !before.taps().contains(t)).toList();
+    LaunchPlanner.requireBridges(cables, at.taps());
+    PluggingQemu qemu = new PluggingQemu(qmp);
+    qemu.unplug(parts.get().gone());
+    for (Tap tap : before.taps()) {
+      if (!after.taps().contains(tap)) {
+        at.taps().remove(tap.name());
+      }
+    }
+    boolean plugged = false;
+    try {
+      for (Tap tap : cables) {
+        at.taps().add(tap);
+      }
+      qemu.plug(parts.get().fresh(), running.arrangement().layout());
+      plugged = true;
+    } finally {
+      for (Tap tap : plugged ? List.<Tap>of() : cables) {
+        at.taps().remove(tap.name());
+      }
+    }
+    for (Net card : Net.in(then)) {
+      if (card.linkDown()) {
+        new ChangingQemu(qmp).link(card.index(), false);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Image image(VolumeId volume) throws IOException {
+    return at.storages().open(volume);
+  }
+}

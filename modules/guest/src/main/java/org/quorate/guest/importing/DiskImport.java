@@ -1,0 +1,202 @@
+package org.quorate.guest.importing;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeName;
+import org.quorate.storage.image.FileRange;
+import org.quorate.storage.image.ForeignImage;
+import org.quorate.storage.usage.VolumeUsage;
+
+/** Disks that come to a guest from elsewhere, or that it has without knowing. */
+public final class DiskImport {
+  /** These may hold the data of an earlier guest with the same id. */
+  private static final Pattern OF_REPLICATION =
+      Pattern.compile("(.*/)?(vm|base)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
+
+  private final Workplace at;
+
+  public DiskImport(Workplace at) {
+    this.at = at;
+  }
+
+  /**
+   * Copies an image into a new disk of the guest, which is unused until it is plugged in.
+   *
+   * @param format empty for the one of the target that is nearest
+   * @return the option under which the guest has it
+   */
+  public String take(
+      VmId vmid, Path file, StorageId target, Optional<DiskFormat> format, Progress progress)
+      throws IOException, InterruptedException {
+    try (FileRange open = FileRange.open(file)) {
+      return take(vmid, ForeignImage.of(open), target, format, progress);
+    }
+  }
+
+  public String take(
+      VmId vmid,
+      ForeignImage image,
+      StorageId target,
+      Optional<DiskFormat> format,
+      Progress progress)
+      throws IOException, InterruptedException {
+    warnIfMisnamed(image, progress);
+    DiskSize size = image.size();
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      Workplace.requireUnlocked(vmid, config, false);
+      DiskFormat nearest = image.nearestFormat();
+      DiskFormat wanted = format.isPresent() ? format.get() : at.storages().format(target, nearest);
+      NewDisks fresh = NewDisks.of(at, vmid);
+      Volume made = new GuestDisks(at).allocate(target, vmid, wanted, size, progress);
+      boolean done = false;
+      try {
+        fresh.add(made.id());
+        progress.line(
+            "importing disk '" + image.label() + "' to VM " + vmid + " as '" + made.id() + "'");
+        new DiskCopy(at).fill("the image", image, made, progress);
+        VmConfig with = GuestDisks.withUnused(config, made.id());
+        fresh.name(with, config);
+        done = true;
+        fresh.keep();
+        String key = key(with, made.id());
+        progress.line(
+            key + ": successfully imported disk '" + made.id() + "'; plug it in with 'qm set'");
+        return key;
+      } finally {
+        if (!done) {
+          fresh.undo();
+        }
+        new ActiveVolumes(at).release(vmid);
+      }
+    }
+  }
+
+  /**
+   * Copies a disk that nobody writes to.
+   *
+   * @param to what the copy is called; its name says whose it is
+   */
+  public Volume copy(VolumeId from, VolumeId to, Progress progress)
+      throws IOException, InterruptedException {
+    VmId owner =
+        to.owner()
+            .orElseThrow(
+                () -> new InvalidInput("'" + to + "' is no disk: call it vm-ID-NAME, for a guest"));
+    Volume source =
+        at.storages()
+            .find(from)
+            .orElseThrow(() -> new Refused("volume '" + from + "' does not exist on this node"));
+    String name = to.name().replaceFirst(".*/", "");
+    DiskFormat format =
+        name.matches(".*\\.(raw|qcow2)")
+            ? DiskFormat.parse(name.replaceFirst(".*\\.", ""))
+            : at.storages().format(to.storage(), source.format());
+    Volume made =
+        at.storages()
+            .create(to.storage(), owner, VolumeName.of(owner, name), format, source.size());
+    boolean done = false;
+    try {
+      List<String> image = at.storages().open(from).arguments();
+      new DiskCopy(at).fill(from.toString(), image, made, progress);
+      progress.line("copied '" + from + "' to '" + made.id() + "', " + made.size());
+      done = true;
+      return made;
+    } finally {
+      if (!done) {
+        at.storages().freeReplaced(made.id(), owner);
+      }
+      new ActiveVolumes(at).release(owner, List.of(made.id(), from));
+    }
+  }
+
+  private static String key(VmConfig config, VolumeId volume) {
+    return config.values().entrySet().stream()
+        .filter(option -> option.getKey().startsWith("unused"))
+        .filter(option -> option.getValue().equals(volume.toString()))
+        .findFirst()
+        .orElseThrow()
+        .getKey();
+  }
+
+  static void warnIfMisnamed(ForeignImage image, Progress progress) throws IOException {
+    if (image.looksMisnamed()) {
+      progress.line(
+          "WARN: '%s' is copied as a raw image, but begins with a qcow2 header: name it .qcow2 if it is one"
+              .formatted(image.label()));
+    }
+  }
+
+  /**
+   * Compares the guest's configuration with what is on the storages: its disks that it does not
+   * name become unused ones, and sizes are noted as they are.
+   *
+   * @param tells whether to tell of it only, and write nothing
+   */
+  public void rescan(VmId vmid, boolean tells, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      Workplace.requireUnlocked(vmid, config, false);
+      VmConfig now = config;
+      for (Drive drive : Drive.in(config.values())) {
+        Optional<VolumeId> id = drive.volume().filter(volume -> volume.owner().isPresent());
+        Optional<Volume> volume = id.isPresent() ? at.storages().find(id.get()) : Optional.empty();
+        if (volume.isPresent() && !drive.isSeed()) {
+          Drive right = drive.allocated(volume.get().id(), volume.get().size());
+          if (!right.properties().get("size").equals(drive.properties().get("size"))) {
+            now = now.with(drive.key(), right.toString());
+            progress.line(drive.key() + ": size is " + volume.get().size());
+          }
+        }
+      }
+      for (VolumeId volume : unreferenced(vmid, progress)) {
+        now = GuestDisks.withUnused(now, volume);
+        progress.line(key(now, volume) + ": found '" + volume + "'");
+      }
+      if (!tells && !now.text().equals(config.text())) {
+        at.store().write(vmid, now);
+      }
+    }
+  }
+
+  /** The guest's disks that no configuration names under any alias, each once. */
+  private List<VolumeId> unreferenced(VmId vmid, Progress progress) throws IOException {
+    List<VolumeId> volumes = at.storages().of(vmid);
+    VolumeUsage usage = at.storages().usage();
+    List<VolumeId> found = new ArrayList<>();
+    for (VolumeId volume : volumes) {
+      boolean known = volume.name().contains("-cloudinit") || !usage.of(volume).isEmpty();
+      for (VolumeId earlier : found) {
+        known = known || usage.same(volume, earlier);
+      }
+      if (!known && OF_REPLICATION.matcher(volume.name()).matches()) {
+        progress.line("skipped '" + volume + "': it is a replica or a conflict copy of one");
+      } else if (!known) {
+        found.add(volume);
+      }
+    }
+    return found;
+  }
+}

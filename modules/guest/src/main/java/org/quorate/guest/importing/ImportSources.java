@@ -1,0 +1,241 @@
+package org.quorate.guest.importing;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.Content;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.FileRange;
+import org.quorate.storage.image.ForeignImage;
+import org.quorate.storage.image.ImportVolumes;
+
+/**
+ * Fills a new disk from the source in its {@code import-from}: an import volume, a file of the
+ * host, or another disk. Whether the caller may read the source is decided before, by the API.
+ */
+public record ImportSources(Workplace at) {
+  /** Refuses what {@link #copy} would refuse at once, without changing anything. */
+  public void check(VmId vmid, Drive drive) throws IOException {
+    String source = drive.importFrom().orElseThrow();
+    if (!drive.isImport()) {
+      throw new InvalidInput(
+          "%s: import-from needs a new disk of size 0: use STORAGE:0,import-from=%s"
+              .formatted(drive.key(), source));
+    }
+    if (isDisk(drive)) {
+      requireIdle(vmid, drive, disk(drive).id());
+      return;
+    }
+    try (FileRange file = open(source)) {
+      var checked = image(source, file);
+    }
+  }
+
+  /**
+   * Allocates the drive's disk and copies the source into it. Call with the guest's lock held.
+   *
+   * @param allocated takes the new volume, also when the copy fails
+   */
+  public Volume copy(VmId vmid, Drive drive, NewDisks.Taker allocated, Progress progress)
+      throws IOException, InterruptedException {
+    if (isDisk(drive)) {
+      return copyDisk(vmid, drive, allocated, progress);
+    }
+    String source = drive.importFrom().orElseThrow();
+    try (FileRange file = open(source)) {
+      ForeignImage image = image(source, file);
+      DiskImport.warnIfMisnamed(image, progress);
+      DiskSize size = image.size();
+      Optional<byte[]> efi = new EfiImport(at).converted(drive, image.arguments(), size);
+      Volume made =
+          allocate(vmid, drive, size(drive, efi, size), image.nearestFormat(), allocated, progress);
+      if (efi.isPresent()) {
+        new EfiImport(at).fill(drive, efi.get(), made, progress);
+      } else {
+        new DiskCopy(at).fill(drive.key(), image, made, progress);
+      }
+      return made;
+    }
+  }
+
+  private Volume copyDisk(VmId vmid, Drive drive, NewDisks.Taker allocated, Progress progress)
+      throws IOException, InterruptedException {
+    VolumeId id = disk(drive).id();
+    requireIdle(vmid, drive, id);
+    List<GuestLocks.Held> locks = new ArrayList<>();
+    try {
+      // The locks keep these guests from starting, leaving the node or being destroyed here, and
+      // another copy from deactivating the volume.
+      for (VmId user : users(id)) {
+        if (!user.equals(vmid)) {
+          locks.add(at.lock(user));
+        }
+      }
+      Optional<String> template = remoteTemplate(id);
+      requireIdle(vmid, drive, id);
+      Volume disk = disk(drive);
+      Volume made;
+      try (DiskCopy.Source source = new DiskCopy(at).open(disk, Optional.empty())) {
+        Optional<byte[]> efi =
+            new EfiImport(at).converted(drive, source.arguments(), source.size());
+        made =
+            allocate(
+                vmid, drive, size(drive, efi, source.size()), disk.format(), allocated, progress);
+        if (efi.isPresent()) {
+          new EfiImport(at).fill(drive, efi.get(), made, progress);
+        } else {
+          new DiskCopy(at).fill(drive.key(), source.arguments(), made, progress);
+        }
+      }
+      // No lock of this node holds a template on another one. If its disk was freed, the copy may
+      // have read blocks that belong to another volume by now.
+      if (template.isPresent()
+          && (at.storages().find(id).isEmpty() || !remoteTemplate(id).equals(template))) {
+        throw new Refused(failed(drive) + "its template changed during the copy. Import it again");
+      }
+      return made;
+    } finally {
+      locks.forEach(GuestLocks.Held::close);
+    }
+  }
+
+  /** Converted EFI variables have the size of their type; every other disk has its source's. */
+  private static DiskSize size(Drive drive, Optional<byte[]> efi, DiskSize source) {
+    return efi.isPresent() ? drive.newDisk().orElseThrow().size() : source;
+  }
+
+  private Volume allocate(
+      VmId vmid,
+      Drive drive,
+      DiskSize size,
+      DiskFormat nearest,
+      NewDisks.Taker allocated,
+      Progress progress)
+      throws IOException, InterruptedException {
+    Drive.NewDisk wanted = drive.newDisk().orElseThrow();
+    String from = drive.importFrom().orElseThrow();
+    if (drive.bus() == Drive.Bus.EFIDISK && size.compareTo(wanted.size()) < 0) {
+      throw new InvalidInput(
+          "%s: '%s' has %s, but these EFI variables need %s: give the efitype of the source"
+              .formatted(drive.key(), from, size, wanted.size()));
+    }
+    DiskFormat format =
+        drive.bus() == Drive.Bus.TPMSTATE || drive.properties().get("format").isPresent()
+            ? wanted.format()
+            : at.storages().format(wanted.storage(), nearest);
+    Volume made = new GuestDisks(at).allocate(wanted.storage(), vmid, format, size, progress);
+    allocated.add(made.id());
+    progress.line(drive.key() + ": importing '" + from + "' to '" + made.id() + "', " + size);
+    return made;
+  }
+
+  /** Whether the source is a disk on a storage, and not a file from outside. */
+  private static boolean isDisk(Drive drive) {
+    String source = drive.importFrom().orElseThrow();
+    if (source.startsWith("/")) {
+      return false;
+    }
+    VolumeId volume = VolumeId.parse(source);
+    if (volume.content() != Content.IMPORT && volume.content() != Content.IMAGES) {
+      throw new InvalidInput(
+          "%s: cannot import from '%s', which has content type '%s': use a disk or a volume of content type 'import'"
+              .formatted(drive.key(), volume, volume.content().word()));
+    }
+    return volume.content() == Content.IMAGES;
+  }
+
+  private FileRange open(String source) throws IOException {
+    if (source.startsWith("/")) {
+      return FileRange.open(Path.of(source));
+    }
+    VolumeId volume = VolumeId.parse(source);
+    return at.storages().files(volume.storage()).openImport(volume);
+  }
+
+  private static ForeignImage image(String source, FileRange file) throws IOException {
+    return source.startsWith("/")
+        ? ForeignImage.of(file)
+        : ImportVolumes.image(VolumeId.parse(source), file);
+  }
+
+  private Volume disk(Drive drive) throws IOException {
+    VolumeId id = VolumeId.parse(drive.importFrom().orElseThrow());
+    at.storages().requireImages(id.storage());
+    at.storages().requireNoBaseOfStorage(id);
+    return at.storages()
+        .find(id)
+        .orElseThrow(() -> new InvalidInput(drive.key() + ": volume '" + id + "' does not exist"));
+  }
+
+  /** The guests that could change a disk. Linked clones only read their base. */
+  private SortedSet<VmId> users(VolumeId disk) throws IOException {
+    SortedSet<VmId> users = new TreeSet<>();
+    if (disk.isBase()) {
+      disk.owner().ifPresent(users::add);
+    } else {
+      at.storages().usage().of(disk).forEach(reference -> users.add(reference.guest()));
+    }
+    return users;
+  }
+
+  private NodeName node(VmId guest) throws IOException {
+    return at.store().everywhere().getOrDefault(guest, at.settings().node());
+  }
+
+  /** The configuration of the disk's template, if it has one on another node. */
+  private Optional<String> remoteTemplate(VolumeId disk) throws IOException {
+    if (!disk.isBase() || disk.owner().isEmpty()) {
+      return Optional.empty();
+    }
+    VmId template = disk.owner().get();
+    NodeName node = node(template);
+    return node.equals(at.settings().node())
+        ? Optional.empty()
+        : at.store().read(node, template).map(VmConfig::text);
+  }
+
+  /**
+   * @param target gets the copy; its own {@code lock} is the caller's concern
+   */
+  private void requireIdle(VmId target, Drive drive, VolumeId disk) throws IOException {
+    for (VmId user : users(disk)) {
+      String failed = failed(drive) + "VM " + user + " uses it and ";
+      NodeName node = node(user);
+      if (!disk.isBase() && !node.equals(at.settings().node())) {
+        throw new Refused(
+            failed + "is on node '" + node + "'. Import it there, or migrate that VM here");
+      }
+      if (at.process(user).isPresent()) {
+        throw new Refused(failed + "is running. Shut that VM down, or clone it");
+      }
+      Optional<String> lock = at.store().read(node, user).flatMap(config -> config.get("lock"));
+      if (lock.isPresent() && !user.equals(target)) {
+        throw new Refused(
+            failed + "is locked (" + lock.get() + "). Wait for that operation to end");
+      }
+    }
+  }
+
+  private static String failed(Drive drive) {
+    return drive.key() + ": cannot import from '" + drive.importFrom().orElseThrow() + "': ";
+  }
+}

@@ -1,0 +1,126 @@
+package org.quorate.guest.launch;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import org.quorate.guest.config.CpuModels;
+import org.quorate.guest.config.Mappings;
+import org.quorate.guest.process.PciLending;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.PciPart;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.config.MappingFile;
+import org.quorate.model.io.ReadLimit;
+
+/** What the names that guests' options may use mean on a node. */
+public final class ClusterDefinitions {
+  private final Workplace at;
+  private final PciLending pci;
+
+  ClusterDefinitions(Workplace at, PciLending pci) {
+    this.at = at;
+    this.pci = pci;
+  }
+
+  /** The names as they are defined now, for one node. */
+  Mappings of(NodeName node) throws IOException {
+    return new Mappings(
+        node,
+        MappingFile.parse(text("mapping/pci.cfg")),
+        MappingFile.parse(text("mapping/usb.cfg")),
+        MappingFile.parse(text("mapping/dir.cfg")),
+        CpuModels.parse(text("virtual-guest/cpu-models.conf")));
+  }
+
+  private String text(String file) throws IOException {
+    try {
+      return ReadLimit.DEFAULT.readString(at.settings().nodes().resolveSibling(file));
+    } catch (NoSuchFileException none) {
+      return "";
+    }
+  }
+
+  /** A guest's options as this node carries them out. */
+  public SortedMap<String, String> resolved(VmId vmid, SortedMap<String, String> values)
+      throws IOException {
+    return resolved(
+        vmid,
+        values,
+        missing -> {
+          throw missing;
+        });
+  }
+
+  /**
+   * As {@link #resolved(VmId, SortedMap)}, without the options that name what this node has not.
+   *
+   * @param missing takes what was wrong with them
+   */
+  public SortedMap<String, String> resolved(
+      VmId vmid, SortedMap<String, String> values, Consumer<InvalidInput> missing)
+      throws IOException {
+    try {
+      return of(at.settings().node()).resolved(values, new Devices(vmid), missing);
+    } catch (UncheckedIOException unreadable) {
+      throw new IOException(unreadable.getMessage(), unreadable);
+    }
+  }
+
+  /** Whether no other guest that runs has this PCI device. */
+  public boolean isFree(VmId vmid, String address) throws IOException {
+    try {
+      return new Devices(vmid).isFree(address);
+    } catch (UncheckedIOException unreadable) {
+      throw new IOException(unreadable.getMessage(), unreadable);
+    }
+  }
+
+  /** This node's PCI devices, as one guest finds them. */
+  private final class Devices implements Mappings.Devices {
+    private final VmId vmid;
+
+    private Devices(VmId vmid) {
+      this.vmid = vmid;
+    }
+
+    @Override
+    public Optional<String> kind(String address) {
+      try {
+        return pci.kind(address);
+      } catch (IOException unreadable) {
+        throw new UncheckedIOException(unreadable);
+      }
+    }
+
+    @Override
+    public int left(String address, String part, String key) {
+      try {
+        return pci.left(address, part, PciPart.id(vmid, key));
+      } catch (IOException unreadable) {
+        throw new UncheckedIOException(unreadable);
+      }
+    }
+
+    @Override
+    public boolean isFree(String address) {
+      String lent = "vfio-pci,host=" + address;
+      try {
+        for (VmId other : at.started()) {
+          Optional<QemuProcess> process = other.equals(vmid) ? Optional.empty() : at.process(other);
+          if (process.stream().flatMap(p -> p.argv().stream()).anyMatch(w -> w.startsWith(lent))) {
+            return false;
+          }
+        }
+        return true;
+      } catch (IOException unreadable) {
+        throw new UncheckedIOException(unreadable);
+      }
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package org.quorate.guest.launch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.Memory;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.edit.GuestEdit;
+import org.quorate.guest.network.Taps;
+import org.quorate.guest.process.PciLending;
+import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qemu.Host;
+import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qemu.Need;
+import org.quorate.guest.qemu.QemuCommand;
+import org.quorate.guest.qemu.Tap;
+import org.quorate.guest.runtime.HostResources;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.GuestImages;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.image.Image;
+
+/** How guests are started on this node: their options, disks and devices as they are here. */
+public final class LaunchPlanner {
+  private static final Pattern FREE = Pattern.compile("(?m)^MemAvailable:\\s*([0-9]{1,15}) kB");
+
+  /** A base as a file, a btrfs subvolume or a device, also as device-mapper spells it. */
+  private static final Pattern BASE =
+      Pattern.compile(".*/(base-[0-9]{3,9}-[^/]+(/disk\\.raw)?|[^/]+-base--[0-9]{3,9}--[^/]+)");
+
+  private static final String USUAL =
+      "memory: 512\nnet0: virtio=02:00:00:00:00:01\nscsi0: local:100/vm-100-disk-0.raw,size=1G\n";
+
+  private final Workplace at;
+  private final GuestEdit edit;
+  private final PciLending pci;
+
+  public LaunchPlanner(Workplace at, GuestEdit edit, PciLending pci) {
+    this.at = at;
+    this.edit = edit;
+    this.pci = pci;
+  }
+
+  /**
+   * What a start with these options takes.
+   *
+   * @param arriving what a QEMU must be like that takes a running guest over
+   * @param locked whether QEMU keeps others from the guest's disks
+   */
+  public Launch of(
+      VmId vmid, SortedMap<String, String> named, Optional<Hardware> arriving, boolean locked)
+      throws IOException, InterruptedException {
+    SortedMap<String, String> values = new ClusterDefinitions(at, pci).resolved(vmid, named);
+    Map<String, Image> images = new GuestImages(at.storages(), locked).of(values);
+    for (Drive drive : Drive.in(values)) {
+      Image image = images.get(drive.key());
+      if (image != null && image.isLocal()) {
+        requireNoBase(drive, Path.of(image.address()));
+      }
+    }
+    return QemuCommand.build(vmid, values, images, host(), at.files(), arriving);
+  }
+
+  /** What a start with these resolved options takes of the host; no storage is touched. */
+  public Launch withoutDisks(VmId vmid, SortedMap<String, String> values)
+      throws IOException, InterruptedException {
+    Map<String, Image> images = new HashMap<>();
+    Drive.in(values)
+        .forEach(drive -> images.put(drive.key(), new Image("/dev/null", DiskFormat.RAW)));
+    return QemuCommand.build(vmid, values, images, host(), at.files());
+  }
+
+  public ClusterDefinitions names() {
+    return new ClusterDefinitions(at, pci);
+  }
+
+  /** A device path or a symbolic link can lead to a base although the drive's name shows none. */
+  private static void requireNoBase(Drive drive, Path path) throws IOException {
+    if (drive.cdrom() || drive.properties().flag("ro", false)) {
+      return;
+    }
+    Path link =
+        Files.isSymbolicLink(path) ? path.resolveSibling(Files.readSymbolicLink(path)) : path;
+    for (Path name : List.of(path, link, path.toRealPath())) {
+      if (BASE.matcher(name.toString()).matches()) {
+        throw new Refused(
+            drive.key()
+                + ": '"
+                + name
+                + "' is a template's disk, which must not change: clone the template, or add ro=1");
+      }
+    }
+  }
+
+  /**
+   * Builds a usual guest's command line, and drops it: a node's first start is often a recovery.
+   */
+  public void rehearse() throws IOException, InterruptedException {
+    SortedMap<String, String> values = VmConfig.parse(USUAL.getBytes(UTF_8)).values();
+    Map<String, Image> disks = Map.of("scsi0", new Image("/dev/null", DiskFormat.RAW));
+    var unused = QemuCommand.build(new VmId(100), values, disks, host(), at.files());
+  }
+
+  private Host host() throws IOException, InterruptedException {
+    return at.probe().host().with(at.taps().bridges(), pci.functions(), pci.adjustable());
+  }
+
+  /** Refuses cards whose bridge this node has not. */
+  public static void requireBridges(List<Tap> cards, Taps taps) {
+    for (Tap card : cards) {
+      if (!taps.bridgeExists(card.bridge())) {
+        throw new Refused(taps.absence(card.bridge()));
+      }
+    }
+  }
+
+  /** What this node lacks to run a guest of any node, a sentence each. */
+  public List<String> obstacles(VmId vmid, boolean running)
+      throws IOException, InterruptedException {
+    VmConfig config = at.configOfAnyNode(vmid);
+    List<String> obstacles = new ArrayList<>();
+    try {
+      obstacles.addAll(preview(vmid, config).missing());
+    } catch (InvalidInput wrong) {
+      obstacles.add(String.valueOf(wrong.getMessage()));
+    }
+    long wanted = config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT).mebibytes();
+    long free = freeMebibytes(ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo")));
+    if (running && wanted > free) {
+      obstacles.add(
+          "it has "
+              + free
+              + " MiB of memory left and the VM needs "
+              + wanted
+              + " MiB: move another"
+              + " one away first");
+    }
+    return obstacles;
+  }
+
+  /**
+   * What this host surely lacks for the guest's next start, such as KVM or its machine version.
+   * Files and devices do not count, because a hook script may provide them.
+   */
+  public List<String> permanentObstacles(VmId vmid) throws IOException, InterruptedException {
+    try {
+      SortedMap<String, String> values = nextStart(vmid, at.config(vmid), new ArrayList<>());
+      return withoutDisks(vmid, values).needs().stream()
+          .filter(need -> need.path().isEmpty())
+          .map(Need::otherwise)
+          .toList();
+    } catch (InvalidInput unresolved) {
+      return List.of(); // a mapped device may be free only after the shutdown
+    }
+  }
+
+  private SortedMap<String, String> nextStart(VmId vmid, VmConfig config, List<String> missing)
+      throws IOException {
+    return names()
+        .resolved(
+            vmid,
+            edit.pendingApplied(vmid, config, new ArrayList<>()).values(),
+            unknown -> missing.add(String.valueOf(unknown.getMessage())));
+  }
+
+  public static long freeMebibytes(String meminfo) {
+    Matcher free = FREE.matcher(meminfo);
+    return free.find() ? Long.parseLong(free.group(1)) / 1024 : Long.MAX_VALUE;
+  }
+
+  /** How QEMU would be called, without doing anything. */
+  public CommandPreview preview(VmId vmid, VmConfig config)
+      throws IOException, InterruptedException {
+    List<String> missing = new ArrayList<>();
+    SortedMap<String, String> values = nextStart(vmid, config, missing);
+    Map<String, Image> images = new GuestImages(at.storages(), true).expected(values, missing);
+    Launch launch = QemuCommand.build(vmid, values, images, host(), at.files());
+    launch.taps().stream()
+        .filter(tap -> !at.taps().bridgeExists(tap.bridge()))
+        .forEach(tap -> missing.add(at.taps().absence(tap.bridge())));
+    missing.addAll(HostResources.missing(launch.needs()));
+    return new CommandPreview(launch.argv(), missing.stream().distinct().toList());
+  }
+}

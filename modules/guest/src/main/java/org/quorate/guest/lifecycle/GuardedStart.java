@@ -1,0 +1,88 @@
+package org.quorate.guest.lifecycle;
+
+import java.io.IOException;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.runtime.ExitWatcher;
+import org.quorate.guest.runtime.MisplacedGuests;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts guests of which this node knows that it is the one to run them. */
+public record GuardedStart(
+    Workplace at,
+    GuestStart start,
+    Ownership ownership,
+    MisplacedGuests misplaced,
+    ExitWatcher endings) {
+  private static final Logger log = LoggerFactory.getLogger(GuardedStart.class);
+
+  public static String notStarted(VmId vmid) {
+    return "VM " + vmid + " is not started";
+  }
+
+  /** As {@link Guests#start(VmId, boolean, boolean, boolean, Progress)}. */
+  public void start(
+      VmId vmid,
+      boolean ignoreLock,
+      boolean recovered,
+      boolean patient,
+      StartOverrides once,
+      Progress progress)
+      throws IOException, InterruptedException {
+    String undone = notStarted(vmid);
+    ownership.await(vmid, undone, patient, progress);
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      startLocked(vmid, ignoreLock, recovered, once, progress);
+    }
+  }
+
+  /** As {@link Guests#startQueued}. */
+  public boolean startQueued(VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
+    ownership.await(vmid, notStarted(vmid), false, progress);
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      boolean queued = at.bootQueue().reason(vmid).isPresent();
+      if (queued) {
+        startLocked(vmid, false, false, StartOverrides.NOTHING, progress);
+      }
+      return queued;
+    }
+  }
+
+  private void startLocked(
+      VmId vmid, boolean ignoreLock, boolean recovered, StartOverrides once, Progress progress)
+      throws IOException, InterruptedException {
+    QemuProcess process =
+        start.start(
+            vmid,
+            ignoreLock,
+            recovered,
+            once,
+            () -> ownership.requirePresent(notStarted(vmid)),
+            progress);
+    requireStillOurs(vmid);
+    log.info("VM {} started as pid {}", vmid, process.pid());
+    endings.expect(vmid, process);
+    at.bootQueue().settle(vmid);
+  }
+
+  /** QEMU may take long to come up; the others may have taken the guest over meanwhile. */
+  private void requireStillOurs(VmId vmid) throws IOException, InterruptedException {
+    boolean lost = ownership.isLost();
+    if (lost || misplaced.isElsewhere(vmid)) {
+      start.undo(vmid);
+      throw new Refused(
+          "VM "
+              + vmid
+              + " was ended again: while it was being started "
+              + (lost ? "this node lost quorum, see 'pvecm status'" : "it moved to another node"));
+    }
+  }
+}

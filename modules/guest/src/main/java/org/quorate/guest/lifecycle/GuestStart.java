@@ -1,0 +1,426 @@
+package org.quorate.guest.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import org.quorate.guest.HookScript;
+import org.quorate.guest.LocalLocks;
+import org.quorate.guest.cloudinit.CloudInit;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.Memory;
+import org.quorate.guest.config.Throttle;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.edit.GuestEdit;
+import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.qmp.ReceivingQemu;
+import org.quorate.guest.process.OwnScope;
+import org.quorate.guest.process.PciLending;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.CpuFlags;
+import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.HostResources;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.vm.Guests;
+import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.CdImages;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.SharedDiskCheck;
+import org.quorate.guest.volume.VolumeFile;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
+import org.quorate.storage.VolumeId;
+
+/** Starts one guest. Everything that can be wrong is looked for before anything is changed. */
+public final class GuestStart {
+  /** QEMU's words for an image that somebody else has locked. */
+  private static final Pattern LOCKED = Pattern.compile("Failed to get (shared )?\"[^\"]+\" lock");
+
+  private final Workplace at;
+  private final GuestEdit edit;
+  private final LocalLocks locks;
+  private final PciLending pci = new PciLending(Path.of("/sys/bus/pci"));
+  private final LaunchPlanner launches;
+  private final CloudInit seeds;
+  private final Hibernation hibernation;
+
+  /**
+   * @param locks what processes of this node have locked
+   */
+  public GuestStart(Workplace at, GuestEdit edit, LocalLocks locks) {
+    this.at = at;
+    this.edit = edit;
+    this.locks = locks;
+    launches = new LaunchPlanner(at, edit, pci);
+    seeds = new CloudInit(at);
+    hibernation = new Hibernation(at, new GuestStop(at));
+  }
+
+  /** An image of the guest is locked: surely not started. */
+  private static final class ImageLocked extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    ImageLocked(String message) {
+      super(message);
+    }
+  }
+
+  public LaunchPlanner launches() {
+    return launches;
+  }
+
+  /**
+   * Call with the guest's lock held.
+   *
+   * @param recovered whether the guest's former instance, on another node, is proven gone; see
+   *     {@link Guests#start(VmId, boolean, boolean, boolean, Progress)}
+   * @param once what this start takes instead of the guest's options
+   * @param permitted asked right before QEMU is started
+   */
+  QemuProcess start(
+      VmId vmid,
+      boolean ignoreLock,
+      boolean recovered,
+      StartOverrides once,
+      Check permitted,
+      Progress progress)
+      throws IOException, InterruptedException {
+    VmConfig config = at.config(vmid);
+    Optional<VolumeId> asleep = Hibernation.of(config);
+    Workplace.requireUnlocked(vmid, config, ignoreLock || asleep.isPresent());
+    Snapshots.requireNoUnfinishedRollback(vmid, config);
+    requireNoTemplate(vmid, config);
+    endWaiting(vmid);
+    if (at.process(vmid).isPresent()) {
+      throw new Refused("VM " + vmid + " already running");
+    }
+    try {
+      return startStopped(vmid, config, recovered, once, permitted, progress);
+    } finally { // after a failure all volumes, else those that only the start needed
+      new ActiveVolumes(at).release(vmid);
+    }
+  }
+
+  private static void requireNoTemplate(VmId vmid, VmConfig config) {
+    if (config.isTemplate()) {
+      throw new Refused("VM " + vmid + " is a template: clone it and start the clone");
+    }
+  }
+
+  private QemuProcess startStopped(
+      VmId vmid,
+      VmConfig config,
+      boolean recovered,
+      StartOverrides once,
+      Check permitted,
+      Progress progress)
+      throws IOException, InterruptedException {
+    Optional<VolumeId> asleep = Hibernation.of(config);
+    config.problems().forEach(problem -> progress.warn(vmid + ".conf " + problem));
+    List<VolumeId> freed = new ArrayList<>();
+    VmConfig current =
+        asleep.isPresent()
+            ? config
+            : Hibernation.forgotten(edit.pendingApplied(vmid, config, freed), freed);
+    requireNoTemplate(vmid, current);
+    if (asleep.isPresent() && !once.equals(StartOverrides.NOTHING)) {
+      throw new Refused(
+          "VM "
+              + vmid
+              + " goes on from its saved memory and keeps its machine and CPU: start it without"
+              + " these options, or give its memory up with 'qm unlock'");
+    }
+    Prepared prepared;
+    // The script may be what provides a CD image, whose absence fails no start.
+    boolean hookRan =
+        current.get("hookscript").isPresent()
+            && !new CdImages(at).missing(current.values()).isEmpty();
+    if (hookRan) {
+      preStart(vmid, current, progress);
+    }
+    try {
+      prepared = prepare(vmid, current, asleep, once, progress);
+    } catch (IOException | Refused | InvalidInput lacking) {
+      if (hookRan || current.get("hookscript").isEmpty()) {
+        throw lacking;
+      }
+      // The script may be what mounts the storage, or creates the bridge or the device.
+      progress.line("running the hook script first: " + lacking.getMessage());
+      preStart(vmid, current, progress);
+      hookRan = true;
+      prepared = prepare(vmid, current, asleep, once, progress);
+    }
+    Optional<SavedState> state = prepared.state();
+    Optional<Hardware> hardware = state.map(SavedState::hardware);
+    if (!current.text().equals(config.text())) {
+      new GuestDisks(at).drop(vmid, current, freed, progress);
+    }
+    if (asleep.isEmpty()) {
+      seeds.write(vmid, current);
+    }
+    if (!hookRan) {
+      preStart(vmid, current, progress);
+    }
+    QemuProcess process =
+        started(vmid, prepared.run(), prepared.launch(), hardware, recovered, permitted, progress);
+    if (asleep.isPresent()) {
+      current = woken(vmid, asleep.get(), state.orElseThrow(), progress);
+    }
+    seeds.note(vmid, current);
+    new HookScript(at.storages()).tell(vmid, current, HookScript.Turn.POST_START, progress);
+    return process;
+  }
+
+  /**
+   * @param run the configuration without the CD images that are missing
+   */
+  private record Prepared(VmConfig run, Optional<SavedState> state, Launch launch) {}
+
+  /** Activates the volumes and checks that the host has all that the guest needs. */
+  private Prepared prepare(
+      VmId vmid,
+      VmConfig current,
+      Optional<VolumeId> asleep,
+      StartOverrides once,
+      Progress progress)
+      throws IOException, InterruptedException {
+    CloudInit.allocateMissing(at.storages(), vmid, current);
+    Optional<SavedState> state = asleep.isPresent() ? saved(asleep.get()) : Optional.empty();
+    Optional<Hardware> hardware = state.map(SavedState::hardware);
+    VmConfig run = current.withValues(new CdImages(at).forRun(current.values(), progress));
+    Launch launch = launches.of(vmid, once.over(run.values()), hardware, true);
+    // Told, not counted: clients take a task that ends with warnings for one that failed.
+    launch.warnings().forEach(warning -> progress.line("WARN: " + warning));
+    new SharedDiskCheck(at).of(vmid, current).forEach(shared -> progress.line("WARN: " + shared));
+    LaunchPlanner.requireBridges(launch.taps(), at.taps());
+    HostResources.require(launch.needs());
+    return new Prepared(run, state, launch);
+  }
+
+  private void preStart(VmId vmid, VmConfig current, Progress progress)
+      throws IOException, InterruptedException {
+    at.postStops().tell(at, vmid, progress);
+    HookScript hook = new HookScript(at.storages());
+    try {
+      hook.run(vmid, current, HookScript.Turn.PRE_START, progress);
+    } catch (IOException no) {
+      throw new Refused("VM " + vmid + " is not started: " + no.getMessage());
+    }
+  }
+
+  private Optional<SavedState> saved(VolumeId volume) throws IOException, InterruptedException {
+    at.storages().activate(volume);
+    SavedState state;
+    try (VolumeFile file = VolumeFile.of(at, volume)) {
+      state = SavedState.read(file.path());
+    }
+    Set<String> missing =
+        CpuFlags.missing(
+            state.cpuFlags(), CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))));
+    if (!missing.isEmpty()) {
+      throw new Refused(
+          "the VM was suspended on a node whose CPU has "
+              + String.join(", ", missing)
+              + ": start it there, or give its memory up with 'qm unlock'");
+    }
+    return Optional.of(state);
+  }
+
+  /** The guest goes on where it was; its memory on the volume is worth nothing from then on. */
+  private VmConfig woken(VmId vmid, VolumeId volume, SavedState state, Progress progress)
+      throws IOException, InterruptedException {
+    boolean awake = false;
+    try (NewDisks gone = NewDisks.of(at, vmid)) {
+      progress.line("loading the VM's memory from '" + volume + "'");
+      at.storages().activate(volume); // a first attempt to start may have deactivated it
+      VmConfig config;
+      try (VolumeFile file = VolumeFile.of(at, volume)) {
+        hibernation.wake(vmid, state, file.path());
+        config = Hibernation.awake(at.config(vmid));
+        gone.replace(List.of(volume));
+        at.store().write(vmid, config);
+        awake = true;
+      }
+      gone.keepAndFree(progress);
+      return config;
+    } finally {
+      if (!awake) {
+        undo(vmid);
+      }
+    }
+  }
+
+  private QemuProcess started(
+      VmId vmid,
+      VmConfig current,
+      Launch launch,
+      Optional<Hardware> hardware,
+      boolean recovered,
+      Check permitted,
+      Progress progress)
+      throws IOException, InterruptedException {
+    Check still =
+        () -> {
+          permitted.run();
+          if (at.store().read(vmid).isEmpty()) {
+            throw new Refused(
+                "VM " + vmid + " moved to another node while it was being started here");
+          }
+        };
+    try {
+      return run(vmid, launch, limit(current), still, progress);
+    } catch (ImageLocked locked) {
+      if (!recovered || lockedHere(current)) {
+        throw locked;
+      }
+      progress.line(String.valueOf(locked.getMessage()));
+      progress.line(
+          "the lock is left from the VM's former node, where it is proven gone:"
+              + " starting without image locks");
+      Launch unlocked = launches.of(vmid, current.values(), hardware, false);
+      return run(vmid, unlocked, limit(current), still, progress);
+    }
+  }
+
+  /** A lock that a process of this node holds was not left by another node: it is alive. */
+  private boolean lockedHere(VmConfig config) throws IOException {
+    for (Drive drive : Drive.in(config.values())) {
+      Optional<VolumeId> volume = drive.volume();
+      String place = volume.isPresent() ? at.storages().address(volume.get()) : "";
+      if (place.startsWith("/") && locks.held(Path.of(place))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Starts a QEMU that waits for a guest which still runs on another node. Call with the guest's
+   * lock held.
+   *
+   * @param config as it is there
+   * @param mark makes the QEMU to come known as one that waits
+   */
+  public QemuProcess await(VmId vmid, VmConfig config, Hardware hardware, Check mark)
+      throws IOException, InterruptedException {
+    boolean waiting = false;
+    try {
+      // Only the source knows which images are in use; those are needed as disks are.
+      SortedMap<String, String> values = CdImages.ejected(config.values(), hardware.ejected());
+      Launch launch = launches.of(vmid, values, Optional.of(hardware), true);
+      LaunchPlanner.requireBridges(launch.taps(), at.taps());
+      HostResources.require(launch.needs());
+      QemuProcess process = run(vmid, launch, limit(config), mark, Progress.SILENT);
+      waiting = true;
+      return process;
+    } finally {
+      if (!waiting) {
+        new ActiveVolumes(at).release(vmid, GuestDisks.references(config));
+      }
+    }
+  }
+
+  /**
+   * A QEMU that waits for a migration is in the way of a guest that is this node's now and shall
+   * start: it never ran, unless it was just let run.
+   */
+  private void endWaiting(VmId vmid) throws IOException, InterruptedException {
+    if (at.marks().incoming(vmid).isEmpty() || at.process(vmid).isEmpty()) {
+      return;
+    }
+    try (QmpClient qmp = at.qmp(vmid)) {
+      if (new ReceivingQemu(qmp).look() == Incoming.Qemu.RUNNING) {
+        return;
+      }
+    }
+    undo(vmid);
+  }
+
+  /** What is done right before QEMU is started, after what an earlier one left was removed. */
+  public interface Check {
+    void run() throws IOException;
+  }
+
+  private QemuProcess run(VmId vmid, Launch launch, Duration limit, Check before, Progress progress)
+      throws IOException, InterruptedException {
+    Files.createDirectories(at.settings().run());
+    at.removeRuntimeState(vmid);
+    boolean running = false;
+    try {
+      at.taps().make(vmid, launch.taps());
+      new HostResources(at.files(), pci).make(vmid, launch.beside());
+      before.run();
+      Program.Result result =
+          Program.run(OwnScope.argv(vmid, launch.beside().shares(), launch.argv()), limit);
+      if (result.exitCode() != 0) {
+        String failed = "start failed: " + reason(result);
+        throw LOCKED.matcher(failed).find() ? new ImageLocked(failed) : new IOException(failed);
+      }
+      result.errors().lines().forEach(progress::warn);
+      try (QmpClient qmp = at.qmp(vmid)) {
+        qmp.execute("query-status", Workplace.QMP_LIMIT);
+        for (String card : launch.unplugged()) {
+          qmp.execute("set_link", Map.of("name", card, "up", false), Workplace.QMP_LIMIT);
+        }
+        ChangingQemu devices = new ChangingQemu(qmp);
+        for (Map.Entry<String, Throttle> drive : launch.speeds().entrySet()) {
+          devices.speed(drive.getKey(), drive.getValue());
+        }
+        if (launch.balloonBytes() > 0) {
+          devices.balloon(launch.balloonBytes());
+        }
+        if (launch.goes()) {
+          qmp.execute("cont", Workplace.QMP_LIMIT);
+        }
+      }
+      QemuProcess process =
+          at.process(vmid).orElseThrow(() -> new IOException("start failed: QEMU ended at once"));
+      HostResources.pin(process.pid(), launch.beside(), progress);
+      running = true;
+      return process;
+    } finally {
+      if (!running) {
+        undo(vmid);
+      }
+    }
+  }
+
+  /** A start that failed leaves no QEMU behind. */
+  public void undo(VmId vmid) throws IOException {
+    Whole.run(
+        () -> {
+          if (at.kill(vmid).isEmpty()) {
+            at.tidy(vmid);
+          }
+        });
+  }
+
+  private static String reason(Program.Result result) {
+    String errors = result.errors().replace('\n', ' ');
+    return errors.isEmpty()
+        ? "QEMU exited with code " + result.exitCode()
+        : errors.replaceFirst("^qemu-system-x86_64: ", "");
+  }
+
+  private Duration limit(VmConfig config) {
+    return at.settings().startLimit(config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT));
+  }
+}

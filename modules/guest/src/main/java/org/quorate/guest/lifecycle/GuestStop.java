@@ -1,0 +1,182 @@
+package org.quorate.guest.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.HookScript;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+
+/** Ends one guest: hard, or by asking it to shut down. */
+public final class GuestStop {
+  private final Workplace at;
+
+  public GuestStop(Workplace at) {
+    this.at = at;
+  }
+
+  /**
+   * Refuses for a locked configuration. Who may ignore the lock may also end a guest whose
+   * configuration has moved away or cannot be read: HA must be able to clear a node of it.
+   */
+  public void requireAllowed(VmId vmid, boolean ignoreLock) throws IOException {
+    if (!ignoreLock || at.process(vmid).isEmpty()) {
+      Workplace.requireUnlocked(vmid, at.config(vmid), ignoreLock);
+    }
+  }
+
+  /**
+   * Ends QEMU: QMP {@code quit}, then SIGTERM, then SIGKILL, each with its limit. Call with the
+   * lock held. A guest that is stopped already is fine.
+   *
+   * @throws IOException when the process is still there after all that: its disks may be in use
+   */
+  public void stop(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    stop(vmid, Optional.empty(), progress);
+  }
+
+  /**
+   * As {@link #stop(VmId, Progress)}.
+   *
+   * @param patience how long it may take until SIGKILL; empty for {@link
+   *     GuestSettings#quitLimit()}, and once more for SIGTERM
+   */
+  public void stop(VmId vmid, Optional<Duration> patience, Progress progress)
+      throws IOException, InterruptedException {
+    var found = at.process(vmid);
+    if (found.isEmpty()) {
+      at.tidy(vmid);
+      at.postStops().tell(at, vmid, progress);
+      return;
+    }
+    QemuProcess process = found.get();
+    sayBefore(vmid, progress);
+    Duration usual = at.settings().quitLimit();
+    Duration limit = patience.map(all -> all.dividedBy(2)).orElse(usual);
+    boolean ended =
+        quit(vmid, patience.isPresent() ? limit : Workplace.QMP_LIMIT, progress)
+            && process.awaitExit(limit);
+    if (!ended) {
+      progress.line("QEMU did not quit by itself: sending SIGTERM");
+      process.terminate();
+      ended = process.awaitExit(limit);
+    }
+    if (!ended) {
+      progress.line("QEMU ignores SIGTERM: sending SIGKILL");
+      process.kill();
+      ended = process.awaitExit(usual);
+    }
+    if (!ended) {
+      throw new IOException(
+          "VM "
+              + vmid
+              + " (pid "
+              + process.pid()
+              + ") does not end, not even by SIGKILL: its storage may hang");
+    }
+    at.tidy(vmid);
+    at.postStops().tell(at, vmid, progress);
+  }
+
+  /** The administrator's script hears of it; a guest whose configuration moved away has none. */
+  private void sayBefore(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    Optional<VmConfig> config = at.store().read(vmid);
+    if (config.isPresent()) {
+      new HookScript(at.storages()).tell(vmid, config.get(), HookScript.Turn.PRE_STOP, progress);
+    }
+  }
+
+  private boolean quit(VmId vmid, Duration limit, Progress progress) throws InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid, limit)) {
+      qmp.execute("quit", limit);
+      return true;
+    } catch (IOException noAnswer) {
+      progress.line("QEMU does not take commands: " + noAnswer.getMessage());
+      return false;
+    }
+  }
+
+  /**
+   * Asks the guest to shut down and waits for it to end. The lock is held only while asking, so
+   * that a stop can overtake.
+   *
+   * @param force end it hard when the time is up
+   * @return false if it was stopped by force
+   * @throws IOException when it has not ended in time and {@code force} is not set, or was killed
+   */
+  public boolean shutdown(
+      VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    QemuProcess process;
+    Optional<String> deaf;
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      requireAllowed(vmid, ignoreLock);
+      at.bootQueue().settle(vmid);
+      var found = at.process(vmid);
+      if (found.isEmpty()) {
+        at.tidy(vmid);
+        return true;
+      }
+      process = found.get();
+      sayBefore(vmid, progress);
+      deaf = request(vmid, process, force, progress);
+    }
+    boolean ended = deaf.isEmpty() && (process.awaitEnd(limit) || process.awaitRelease());
+    boolean killed = ended && leftPidFile(vmid, process);
+    String failure =
+        "VM "
+            + vmid
+            + deaf.map(why -> " cannot shut down")
+                .orElse(" did not shut down within " + limit.toSeconds() + " s");
+    if (!ended && !force) {
+      throw new IOException(failure + ": " + deaf.orElse("wait longer or stop it"));
+    }
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      boolean another = at.process(vmid).filter(p -> p.pid() != process.pid()).isPresent();
+      if (!another) {
+        stop(vmid, progress);
+      }
+    }
+    if (killed) {
+      throw new IOException(
+          "VM "
+              + vmid
+              + " did not shut down: its QEMU process was killed or crashed; see 'journalctl'");
+    }
+    if (!ended) { // no warning of the task: clients that ask for force take that for a failure
+      progress.line("WARN: " + failure + ": stopped by force");
+    }
+    return ended;
+  }
+
+  /** QEMU removes its pid file at every orderly exit. */
+  private boolean leftPidFile(VmId vmid, QemuProcess process) throws IOException {
+    try {
+      String pid = ReadLimit.DEFAULT.readString(Path.of(at.files().pid(vmid))).strip();
+      return pid.equals(Long.toString(process.pid()));
+    } catch (NoSuchFileException removed) {
+      return false;
+    }
+  }
+
+  private Optional<String> request(VmId vmid, QemuProcess process, boolean force, Progress progress)
+      throws IOException, InterruptedException {
+    try {
+      return new ShutdownRequest(at, vmid, progress).send();
+    } catch (IOException failed) {
+      if (!force && process.alive()) {
+        throw failed;
+      }
+      progress.line("QEMU does not take commands: " + failed.getMessage());
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,322 @@
+package org.quorate.guest.lifecycle;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.hotplug.qmp.RunningArrangement;
+import org.quorate.guest.migration.Sending;
+import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.qmp.SendingQemu;
+import org.quorate.guest.qemu.CpuFlags;
+import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.GuestFreeze;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.VolumeFile;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.local.LocalSocket;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+
+/**
+ * Guests whose memory lies on a volume while they do not run. QEMU's stream goes through a socket:
+ * that works with every release and storage.
+ */
+public final class Hibernation {
+  private static final String ASLEEP = "suspended";
+  private static final String STATE = "vmstate";
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /** How often it is asked whether a stream that is cancelled has ended. */
+  private static final int LOOKS = 100;
+
+  /** For the state of devices, of which graphics cards have most, and the volume's head. */
+  private static final long BESIDE_MEMORY = 320L << 20;
+
+  private final Workplace at;
+  private final GuestStop stop;
+
+  public Hibernation(Workplace at, GuestStop stop) {
+    this.at = at;
+    this.stop = stop;
+  }
+
+  /** Where a guest's memory lies; empty for one that does not sleep. */
+  public static Optional<VolumeId> of(VmConfig config) {
+    return config.get("lock").filter(ASLEEP::equals).isPresent()
+        ? config.get(STATE).map(VolumeId::parse)
+        : Optional.empty();
+  }
+
+  /** The configuration of a guest that is awake. */
+  static VmConfig awake(VmConfig config) {
+    return config.without("lock").without(STATE);
+  }
+
+  /**
+   * The configuration of a guest that starts anew although its memory was saved: somebody unlocked
+   * it.
+   *
+   * @param freed takes the volume
+   */
+  static VmConfig forgotten(VmConfig config, Collection<VolumeId> freed) {
+    config.get(STATE).map(VolumeId::parse).ifPresent(freed::add);
+    return config.without(STATE);
+  }
+
+  /**
+   * Writes the guest's memory to a volume and ends its QEMU. Whatever fails, the guest goes on.
+   *
+   * @param wanted the storage for it; normally the guest's {@code vmstatestorage}, else that of its
+   *     first disk
+   */
+  public void suspend(VmId vmid, Optional<StorageId> wanted, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      Workplace.requireUnlocked(vmid, config, false);
+      at.requireRunning(vmid);
+      new GuestFreeze(at).thawBeforeMemoryIsCopied(vmid, progress);
+      Room room = room(vmid, "suspend", wanted.orElseGet(() -> storage(config)));
+      boolean saved = false;
+      NewDisks fresh = NewDisks.of(at, vmid);
+      try (fresh) {
+        fresh.add(room.volume());
+        at.store()
+            .write(vmid, config.with("lock", "suspending").with(STATE, room.volume().toString()));
+        save(vmid, room, progress);
+        at.store().write(vmid, at.config(vmid).with("lock", ASLEEP));
+        saved = true;
+        fresh.keep();
+      } finally {
+        if (!saved) {
+          try {
+            goOn(vmid);
+          } finally {
+            forget(vmid, config, fresh);
+          }
+        }
+      }
+      // The memory is saved: who stops the task now comes too late, and no QEMU may stay behind.
+      Whole.run(() -> stop.stop(vmid, progress));
+    }
+  }
+
+  /**
+   * The memory goes also when the configuration may still name it: a start from it would meet disks
+   * that the guest has written to since.
+   */
+  private void forget(VmId vmid, VmConfig awake, NewDisks memory) throws IOException {
+    try {
+      at.store().conclude(vmid, awake);
+    } finally {
+      memory.undo();
+    }
+  }
+
+  /** A volume for a guest's memory, and what belongs to it. */
+  public record Room(VolumeId volume, Hardware hardware, Set<String> cpuFlags) {}
+
+  /** Makes a volume for the memory of a running guest, where its configuration says. */
+  public Room room(VmId vmid, String name, VmConfig config)
+      throws IOException, InterruptedException {
+    return room(vmid, name, storage(config));
+  }
+
+  private Room room(VmId vmid, String name, StorageId storage)
+      throws IOException, InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      var argv = at.process(vmid).orElseThrow().argv();
+      Hardware hardware = RunningArrangement.of(argv, qmp);
+      long modules = hardware.arrangement().dimms().stream().mapToLong(m -> (long) m << 20).sum();
+      Set<String> flags =
+          hardware.kvm() && Hardware.hostCpu(argv)
+              ? CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo")))
+              : Set.of();
+      DiskSize size = new DiskSize(hardware.memoryKibibytes() * 1024 + modules + BESIDE_MEMORY);
+      String own = "vm-" + vmid + "-state-" + name;
+      VolumeId volume = at.storages().create(storage, vmid, own, DiskFormat.RAW, size).id();
+      return new Room(volume, hardware, flags);
+    }
+  }
+
+  private void save(VmId vmid, Room room, Progress progress)
+      throws IOException, InterruptedException {
+    progress.line("saving the VM's memory to '" + room.volume() + "'");
+    at.storages().activate(room.volume());
+    try (VolumeFile file = VolumeFile.of(at, room.volume());
+        QmpClient qmp = at.qmp(vmid)) {
+      long bytes = save(vmid, qmp, room.hardware(), room.cpuFlags(), file.path());
+      progress.line("saved " + (bytes >> 20) + " MiB");
+    } finally {
+      DiskCopy.deactivate(at, room.volume());
+    }
+  }
+
+  /** What is done with a guest's disks while it stands still. */
+  public interface Disks {
+    void run() throws IOException, InterruptedException;
+  }
+
+  /** Writes a guest's memory beside what its disks hold at the same moment; then it goes on. */
+  public void keep(VmId vmid, Room room, Disks disks, Progress progress)
+      throws IOException, InterruptedException {
+    new GuestFreeze(at).thawBeforeMemoryIsCopied(vmid, progress);
+    boolean runs =
+        at.blocks(vmid).execute("query-status", Map.of()).path("running").asBoolean(false);
+    var stopped = at.blocks(vmid).execute("stop", Map.of());
+    try {
+      disks.run();
+      save(vmid, room, progress);
+    } finally {
+      if (runs) {
+        goOn(vmid);
+      }
+    }
+  }
+
+  /**
+   * The configuration of a guest whose next start goes on from a memory that is kept.
+   *
+   * @param allocated takes the copy that the start uses up
+   */
+  public VmConfig asleep(
+      VmId vmid, VmConfig config, VolumeId memory, NewDisks.Taker allocated, Progress progress)
+      throws IOException, InterruptedException {
+    Volume saved =
+        at.storages()
+            .find(memory)
+            .orElseThrow(() -> new Refused("the VM's memory '" + memory + "' does not exist"));
+    String own = "vm-" + vmid + "-state-suspend";
+    Volume copy = at.storages().create(memory.storage(), vmid, own, DiskFormat.RAW, saved.size());
+    allocated.add(copy.id());
+    DiskCopy copies = new DiskCopy(at);
+    try (DiskCopy.Source source = copies.open(saved, Optional.empty())) {
+      copies.fill("the memory", source.arguments(), copy, progress);
+    }
+    return config.with("lock", ASLEEP).with(STATE, copy.id().toString());
+  }
+
+  /** Lets a guest run whose memory was being written. */
+  private void goOn(VmId vmid) throws IOException {
+    Whole.run(
+        () -> {
+          try (QmpClient qmp = at.qmp(vmid)) {
+            SendingQemu qemu = new SendingQemu(qmp);
+            qemu.cancel(); // a stream that comes to its end would stop the guest again
+            for (int look = 0;
+                look < LOOKS && qemu.transfer().sending() == Sending.ACTIVE;
+                look++) {
+              Thread.sleep(POLL);
+            }
+            qemu.run();
+          }
+        });
+  }
+
+  private static StorageId storage(VmConfig config) {
+    return config
+        .stateStorage()
+        .orElseThrow(
+            () -> new InvalidInput("it is not known where to: name a storage with --statestorage"));
+  }
+
+  private long save(VmId vmid, QmpClient qmp, Hardware hardware, Set<String> flags, Path volume)
+      throws IOException, InterruptedException {
+    Path socket = Path.of(at.files().state(vmid));
+    Files.deleteIfExists(socket);
+    try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      listener.bind(UnixDomainSocketAddress.of(socket));
+      qmp.execute("stop", Program.NO_LIMIT); // it flushes all disks
+      new SendingQemu(qmp).prepareToSave();
+      CompletableFuture<Long> written = new CompletableFuture<>();
+      Thread.ofVirtual()
+          .name("state-" + vmid)
+          .start(
+              () -> {
+                try (SocketChannel stream = listener.accept()) {
+                  try {
+                    written.complete(SavedState.write(volume, hardware, flags, stream));
+                  } catch (IOException failed) { // known before QEMU sees the stream end
+                    written.completeExceptionally(failed);
+                  }
+                } catch (IOException | RuntimeException failed) {
+                  written.completeExceptionally(failed);
+                }
+              });
+      qmp.execute("migrate", Map.of("uri", "unix:" + socket), LIMIT);
+      try {
+        await(qmp);
+      } catch (IOException broken) {
+        if (!written.isCompletedExceptionally()) { // else the volume's error is the cause
+          throw broken;
+        }
+      }
+      return written.get();
+    } catch (ExecutionException failed) {
+      throw new IOException(
+          "the VM's memory could not be written: " + requireNonNull(failed.getCause()).getMessage(),
+          failed);
+    } finally {
+      Files.deleteIfExists(socket);
+    }
+  }
+
+  /** Gives a QEMU that waits what was saved, and lets the guest go on. */
+  void wake(VmId vmid, SavedState state, Path volume) throws IOException, InterruptedException {
+    Path socket = Path.of(at.files().state(vmid));
+    Files.deleteIfExists(socket);
+    try (QmpClient qmp = at.qmp(vmid)) {
+      qmp.execute("migrate-incoming", Map.of("uri", "unix:" + socket), LIMIT);
+      try (SocketChannel qemu = LocalSocket.connect(socket, LIMIT)) {
+        state.send(volume, qemu);
+      }
+      await(qmp);
+      qmp.execute("cont", Program.NO_LIMIT); // it reads their metadata
+    } finally {
+      Files.deleteIfExists(socket);
+    }
+  }
+
+  private static void await(QmpClient qmp) throws IOException, InterruptedException {
+    SendingQemu qemu = new SendingQemu(qmp);
+    while (true) {
+      Transfer transfer = qemu.transfer(Program.NO_LIMIT);
+      switch (transfer.sending()) {
+        case COMPLETED -> {
+          return;
+        }
+        case FAILED, ENDED ->
+            throw new IOException("QEMU gave up the VM's memory: " + transfer.error());
+        case ACTIVE, NONE -> Thread.sleep(POLL);
+      }
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package org.quorate.guest.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.guest.agent.AgentChannel;
+import org.quorate.guest.agent.GuestAgent;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.monitor.PauseState;
+import org.quorate.guest.monitor.PauseTracker;
+import org.quorate.guest.monitor.StatusReader;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/**
+ * Asks a guest's operating system to shut down: through its agent where one answers, since desktops
+ * and Windows often ignore the power button, and else by the button.
+ */
+record ShutdownRequest(Workplace at, VmId vmid, Progress progress) {
+  /** For the agent to answer, and to refuse; success has no answer. */
+  private static final Duration AGENT_LIMIT = Duration.ofSeconds(3);
+
+  /**
+   * Call with the guest's lock held.
+   *
+   * @return why the guest can never react; empty if it was asked
+   * @throws IOException if QEMU does not take commands
+   */
+  Optional<String> send() throws IOException, InterruptedException {
+    Optional<VmConfig> config = at.store().read(vmid);
+    boolean agent;
+    try (QmpClient qmp = at.qmp(vmid)) {
+      String state = PauseTracker.state(qmp);
+      if (PauseState.DEAD.contains(state)) {
+        return Optional.of(PauseState.of(vmid, state).reason());
+      }
+      // A lock or a migration may be the reason for the pause, and then it must last.
+      boolean ours =
+          config.filter(c -> c.get("lock").isEmpty()).isPresent() && !at.marks().has(vmid);
+      if (state.equals("suspended") || (state.equals("paused") && ours)) {
+        progress.line("VM " + vmid + " is " + state + ": resuming it, so that it can shut down");
+        qmp.execute(state.equals("paused") ? "cont" : "system_wakeup", Workplace.QMP_LIMIT);
+        Files.deleteIfExists(PauseTracker.pauseMark(at, vmid));
+      }
+      agent =
+          config.map(StatusReader::agent).orElse(true)
+              && Files.exists(Path.of(at.files().agent(vmid)))
+              && !AgentChannel.isTaken(qmp, Workplace.QMP_LIMIT);
+    }
+    if (!agent || !throughAgent()) {
+      try (QmpClient qmp = at.qmp(vmid)) {
+        qmp.execute("system_powerdown", Workplace.QMP_LIMIT);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean throughAgent() {
+    try {
+      GuestAgent.shutdown(Path.of(at.files().agent(vmid)), AGENT_LIMIT);
+      progress.line("shutdown requested through the guest agent");
+      return true;
+    } catch (IOException failed) {
+      progress.line("pressing the power button instead of using the agent: " + failed.getMessage());
+      return false;
+    }
+  }
+}

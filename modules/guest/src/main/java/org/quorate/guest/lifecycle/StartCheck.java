@@ -1,0 +1,287 @@
+package org.quorate.guest.lifecycle;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.guest.config.CustomCloudInit;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.Memory;
+import org.quorate.guest.config.SharedFolder;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.launch.ClusterDefinitions;
+import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.process.HostLoans;
+import org.quorate.guest.qemu.HugePages;
+import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qemu.Need;
+import org.quorate.guest.qemu.Tap;
+import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.runtime.HostResources;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.start.HostMemory;
+import org.quorate.guest.start.StartObstacle;
+import org.quorate.guest.volume.CdImages;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeProbe;
+import org.quorate.storage.process.BoundedQueries;
+
+/**
+ * Lists what keeps a guest of any node from starting on this node now. It starts and changes
+ * nothing, and answers within {@link #LIMIT} even if a storage hangs. A mistake in the guest's own
+ * configuration is no obstacle: waiting would not help, and the start reports it.
+ */
+public final class StartCheck {
+  /** How long storages and shared directories get to answer, all at the same time. */
+  private static final Duration LIMIT = Duration.ofSeconds(3);
+
+  /**
+   * What a start may take beside QEMU's own start: quorum, the guest's lock, the activation of
+   * volumes, a TPM, and the hook script before and after.
+   */
+  private static final Duration PREPARATION = Duration.ofSeconds(210);
+
+  /** Saved memory is read at least this fast, even from a busy network storage. */
+  private static final int RESTORE_MEBIBYTES_PER_SECOND = 20;
+
+  /** The option that a message begins with: {@code hostpci0: …}, {@code machine type …}. */
+  private static final Pattern OPTION = Pattern.compile("[A-Za-z0-9-]*");
+
+  /**
+   * @param obstacles empty if nothing is known to make a start fail, or if the guest runs here
+   * @param timeout how long a start of this guest may take
+   */
+  public record Result(List<StartObstacle> obstacles, Duration timeout) {
+    public Result {
+      obstacles = List.copyOf(obstacles);
+    }
+  }
+
+  private final Workplace at;
+  private final LaunchPlanner launches;
+  private final BoundedQueries<List<Need>, List<Need>> paths = new BoundedQueries<>();
+
+  public StartCheck(Workplace at, LaunchPlanner launches) {
+    this.at = at;
+    this.launches = launches;
+  }
+
+  /**
+   * Checks the guest with its pending changes applied, as a start would apply them.
+   *
+   * @throws Refused if no node has the guest
+   */
+  public Result of(VmId vmid) throws IOException, InterruptedException {
+    VmConfig config = at.configOfAnyNode(vmid);
+    Set<StartObstacle> found = new LinkedHashSet<>();
+    try {
+      Optional<VolumeId> state = Hibernation.of(config);
+      SortedMap<String, String> values =
+          state.isPresent()
+              ? config.values()
+              : new TreeMap<>(config.pending().over(config.values()));
+      if (at.process(vmid).isEmpty()) {
+        List<Need> needs = new ArrayList<>(devices(values));
+        List<StartObstacle> ofHost = host(vmid, values, needs);
+        BoundedQueries.Pending<List<Need>> absent =
+            paths.start(needs, needs, LIMIT, () -> HostResources.absent(needs));
+        // A failover to a replica discards saved memory, which may be on the failed node.
+        found.addAll(volumes(vmid, values, state.filter(saved -> !at.replicas().has(vmid))));
+        found.addAll(ofHost);
+        found.addAll(
+            absent
+                .get()
+                .map(all -> all.stream().map(StartCheck::obstacle).toList())
+                .orElseGet(() -> silent(values)));
+      }
+      return new Result(List.copyOf(found), timeout(values, state.isPresent()));
+    } catch (InvalidInput misconfigured) {
+      return new Result(List.copyOf(found), timeout(new TreeMap<>(), false));
+    }
+  }
+
+  private Duration timeout(SortedMap<String, String> values, boolean hibernated) {
+    int mebibytes = memory(values).mebibytes();
+    return PREPARATION
+        .plus(at.settings().startLimit(memory(values)))
+        .plusSeconds(hibernated ? mebibytes / RESTORE_MEBIBYTES_PER_SECOND : 0);
+  }
+
+  private static Memory memory(SortedMap<String, String> values) {
+    return Optional.ofNullable(values.get("memory")).map(Memory::parse).orElse(Memory.DEFAULT);
+  }
+
+  private List<StartObstacle> volumes(
+      VmId vmid, SortedMap<String, String> values, Optional<VolumeId> state)
+      throws IOException, InterruptedException {
+    List<VolumeId> arriving =
+        new Holdings(at.settings().replicas())
+            .read(vmid).arriving().stream().map(CopiedDisk::volume).toList();
+    List<StartObstacle> found = new ArrayList<>();
+    for (var probed : at.storages().probe().probe(needed(values, state), LIMIT).entrySet()) {
+      VolumeId volume = probed.getKey();
+      String storage = volume.storage().toString();
+      String text = probed.getValue().text();
+      switch (probed.getValue().state()) {
+        case USABLE -> {}
+        case UNAVAILABLE -> found.add(new StartObstacle(StartObstacle.Kind.STORAGE, storage, text));
+        case FULL -> found.add(new StartObstacle(StartObstacle.Kind.STORAGE_FULL, storage, text));
+        case MISSING -> {
+          if (!arriving.contains(volume)) { // the start applies a replica that has arrived
+            found.add(new StartObstacle(StartObstacle.Kind.VOLUME, volume.toString(), text));
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Every volume that a start opens, but for CD images; see {@link CdImages}. */
+  private static Map<VolumeId, VolumeProbe.Access> needed(
+      SortedMap<String, String> values, Optional<VolumeId> state) {
+    Map<VolumeId, VolumeProbe.Access> needed = new LinkedHashMap<>();
+    List<VolumeId> read = new ArrayList<>(state.stream().toList());
+    for (Drive drive : Drive.in(values)) {
+      if (drive.volume().isPresent() && !CdImages.isImage(drive)) {
+        needed.put(drive.volume().get(), access(drive));
+      }
+      if (drive.isSeed() && state.isEmpty()) {
+        read.addAll(CustomCloudInit.parse(values.getOrDefault("cicustom", "")).values());
+      }
+    }
+    Optional.ofNullable(values.get("hookscript")).map(VolumeId::parse).ifPresent(read::add);
+    read.forEach(volume -> needed.putIfAbsent(volume, VolumeProbe.Access.READ));
+    return needed;
+  }
+
+  /** Only what the start itself writes needs free space: a guest on a full storage is paused. */
+  private static VolumeProbe.Access access(Drive drive) {
+    if (drive.isSeed()) {
+      return VolumeProbe.Access.CREATE;
+    }
+    if (drive.bus() == Drive.Bus.TPMSTATE) {
+      return VolumeProbe.Access.GROW;
+    }
+    boolean readOnly = drive.forgets() || drive.properties().flag("ro", false);
+    return readOnly ? VolumeProbe.Access.READ : VolumeProbe.Access.WRITE;
+  }
+
+  private static List<Need> devices(SortedMap<String, String> values) {
+    List<Need> needs = new ArrayList<>();
+    for (Drive drive : Drive.in(values)) {
+      drive
+          .device()
+          .map(path -> new Need(path, drive.key() + ": this node has no '" + path + "'"))
+          .ifPresent(needs::add);
+    }
+    values.forEach(
+        (key, path) -> {
+          if (key.matches("serial[0-3]") && path.startsWith("/dev/")) {
+            needs.add(new Need(path, key + ": this node has no '" + path + "'"));
+          }
+        });
+    return needs;
+  }
+
+  /**
+   * What the command line asks of the host.
+   *
+   * @param needs takes the files that have to exist
+   */
+  private List<StartObstacle> host(VmId vmid, SortedMap<String, String> values, List<Need> needs)
+      throws IOException, InterruptedException {
+    List<StartObstacle> found = new ArrayList<>();
+    ClusterDefinitions names = launches.names();
+    SortedMap<String, String> resolved =
+        names.resolved(vmid, values, unmapped -> found.add(unmapped(unmapped)));
+    Launch launch;
+    try {
+      launch = launches.withoutDisks(vmid, resolved);
+    } catch (InvalidInput misconfigured) {
+      return found;
+    } catch (IOException noQemu) {
+      found.add(
+          new StartObstacle(
+              StartObstacle.Kind.MACHINE, "qemu", String.valueOf(noQemu.getMessage())));
+      return found;
+    }
+    needs.addAll(launch.needs());
+    for (Tap tap : launch.taps()) {
+      at.taps()
+          .refusal(tap)
+          .ifPresent(
+              why -> found.add(new StartObstacle(StartObstacle.Kind.BRIDGE, tap.bridge(), why)));
+    }
+    for (String address : launch.beside().lentPci()) {
+      if (!names.isFree(vmid, address)) {
+        String text = "PCI device " + address + " is in use by another VM";
+        found.add(new StartObstacle(StartObstacle.Kind.DEVICE, address, text));
+      }
+    }
+    memoryRefusal(launch, memory(values)).ifPresent(found::add);
+    return found;
+  }
+
+  private static Optional<StartObstacle> memoryRefusal(Launch launch, Memory memory)
+      throws IOException {
+    Optional<HugePages> pages = launch.beside().pages();
+    if (pages.isPresent()) {
+      return HostMemory.read().refusal(pages.get(), HostLoans.freePages(pages.get()));
+    }
+    // Memory backends are mapped one by one, or shared, which the kernel accounts otherwise.
+    boolean oneMapping = launch.argv().stream().noneMatch(w -> w.startsWith("memory-backend-"));
+    return oneMapping ? HostMemory.read().refusal(memory.mebibytes()) : Optional.empty();
+  }
+
+  private static StartObstacle unmapped(InvalidInput unmapped) {
+    String text = String.valueOf(unmapped.getMessage());
+    boolean device = option(text).matches("(hostpci|usb|virtiofs)[0-9]+");
+    return new StartObstacle(
+        device ? StartObstacle.Kind.DEVICE : StartObstacle.Kind.MACHINE, option(text), text);
+  }
+
+  private static StartObstacle obstacle(Need need) {
+    String option = option(need.otherwise());
+    StartObstacle.Kind kind;
+    if (option.equalsIgnoreCase("kvm")) {
+      kind = StartObstacle.Kind.KVM;
+    } else if (option.matches("hugepages|numa[0-9]*")) {
+      kind = StartObstacle.Kind.MEMORY;
+    } else if (need.path().isEmpty() || need.path().matches("/(usr|sys/module)/.*")) {
+      kind = StartObstacle.Kind.MACHINE;
+    } else {
+      kind = StartObstacle.Kind.DEVICE;
+    }
+    return new StartObstacle(kind, option, need.otherwise());
+  }
+
+  /** Of the paths that a guest needs, shared directories are those that may be network mounts. */
+  private static List<StartObstacle> silent(SortedMap<String, String> values) {
+    return SharedFolder.in(values).stream()
+        .map(
+            folder ->
+                new StartObstacle(
+                    StartObstacle.Kind.DEVICE,
+                    folder.key(),
+                    folder.key() + ": a shared directory of the VM does not respond"))
+        .toList();
+  }
+
+  private static String option(String message) {
+    Matcher option = OPTION.matcher(message);
+    return option.lookingAt() ? option.group() : "";
+  }
+}

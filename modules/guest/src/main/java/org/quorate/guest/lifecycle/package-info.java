@@ -1,0 +1,3 @@
+/** Starting, stopping, hibernating and destroying VMs. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.lifecycle;

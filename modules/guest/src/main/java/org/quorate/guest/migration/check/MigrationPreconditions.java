@@ -1,0 +1,485 @@
+package org.quorate.guest.migration.check;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.TargetStorages;
+import org.quorate.guest.migration.disks.CopiedDisks;
+import org.quorate.guest.migration.live.LiveMigration;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.qemu.CpuFlags;
+import org.quorate.guest.replication.source.ReplicatedDisks;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.snapshot.LostSnapshots;
+import org.quorate.guest.volume.CdImages;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.replication.GuestReplicas;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+
+/** What must be so that a guest can run on another node: its disks, its devices and the CPU. */
+public final class MigrationPreconditions {
+  private final Workplace at;
+  private final Cluster cluster;
+
+  public MigrationPreconditions(Workplace at, Cluster cluster) {
+    this.at = at;
+    this.cluster = cluster;
+  }
+
+  /**
+   * Why the guest's disks keep it from running there; one sentence each, by the disk's key.
+   *
+   * @return empty when nothing does
+   */
+  public SortedMap<String, String> obstacles(VmId vmid, VmConfig config, NodeName target)
+      throws IOException {
+    SortedMap<String, String> found = new TreeMap<>();
+    StorageConfig storages = at.storages().config();
+    for (Drive drive : Drive.in(config.values())) {
+      Optional<VolumeId> volume = drive.volume();
+      if (volume.isPresent()) {
+        obstacle(volume.get(), drive.cdrom(), storages, target)
+            .ifPresent(why -> found.put(drive.key(), drive.key() + ": " + why));
+      } else if (isOnlyHere(drive)) {
+        found.put(
+            drive.key(),
+            drive.key()
+                + ": '"
+                + drive.device().orElseThrow()
+                + "' is a disk of this host: mark it shared=1 if every node sees it");
+      }
+    }
+    if (!found.isEmpty()) {
+      found.keySet().removeAll(unusedImages(vmid, config, found.keySet()));
+    }
+    ReplicatedDisks synced =
+        found.isEmpty()
+            ? ReplicatedDisks.NONE
+            : ReplicatedDisks.forMigration(at, vmid, config, target);
+    if (!synced.disks().isEmpty()) {
+      for (Drive drive : Drive.in(config.values())) {
+        if (drive
+            .volume()
+            .filter(volume -> drive.isSeed() || synced.contains(volume))
+            .isPresent()) {
+          found.remove(drive.key());
+        } else if (drive.volume().isPresent() && !drive.cdrom()) {
+          found.computeIfPresent(
+              drive.key(),
+              (key, why) ->
+                  key
+                      + " is not replicated: migrate with --with-local-disks, or move it to a shared storage");
+        }
+      }
+      snapshotObstacle(config).ifPresent(why -> found.put("snapshots", why));
+    }
+    return found;
+  }
+
+  /**
+   * The CD drives whose image the guest does without. Of another node's guest, they are those whose
+   * image that node lacks.
+   *
+   * @param keys the drives in question; no node is asked unless one of them holds an image
+   */
+  private Set<String> unusedImages(VmId vmid, VmConfig config, Set<String> keys)
+      throws IOException {
+    Set<String> images = new HashSet<>(keys);
+    images.retainAll(CdImages.in(config.values()).stream().map(Drive::key).toList());
+    if (images.isEmpty()) {
+      return images;
+    }
+    NodeName owner = at.store().everywhere().get(vmid);
+    if (owner == null || owner.equals(at.settings().node())) {
+      return new CdImages(at).unused(vmid, config);
+    }
+    try {
+      List<String> lacking = cluster.target(owner).obstacles(vmid, false);
+      images.removeIf(key -> lacking.stream().noneMatch(why -> why.startsWith(key + ": ")));
+      return images;
+    } catch (Refused | IOException silent) {
+      return Set.of();
+    }
+  }
+
+  private Optional<String> snapshotObstacle(VmConfig config) throws IOException {
+    return GuestReplicas.snapshotObstacle(at.store().catalogs().lookup().disks(config.text()));
+  }
+
+  /** Whether a migration to that node sends some of the guest's disks by syncing its replica. */
+  public boolean syncsReplica(VmId vmid, VmConfig config, NodeName target) throws IOException {
+    return !ReplicatedDisks.forMigration(at, vmid, config, target).disks().isEmpty();
+  }
+
+  /** A replica shows the disks as they are, and not what is kept inside them. */
+  public void requireNoSnapshots(VmConfig config) {
+    if (!LostSnapshots.without(config).snapshots().isEmpty()) {
+      throw new Refused("its disks have snapshots, which are not copied: delete them first");
+    }
+  }
+
+  private static Optional<String> obstacle(
+      VolumeId volume, boolean image, StorageConfig storages, NodeName target) {
+    Optional<StorageDefinition> storage = storages.storage(volume.storage());
+    if (storage.isEmpty()) {
+      return Optional.of("the storage of '" + volume + "' does not exist");
+    }
+    if (!storage.get().shared()) {
+      return Optional.of(
+          "'"
+              + volume
+              + "' is on a local storage: "
+              + (image ? "eject it first" : "move it to a shared one first"));
+    }
+    return storage.get().refusal(target);
+  }
+
+  /**
+   * All that keeps a guest of this node from another one, as far as both nodes know; one sentence
+   * each with the remedy.
+   *
+   * @param running what runs must also take its devices along
+   */
+  public List<String> reasons(VmId vmid, VmConfig config, NodeName target, boolean running)
+      throws IOException {
+    return reasons(vmid, config, target, running, false);
+  }
+
+  /**
+   * As {@link #reasons(VmId, VmConfig, NodeName, boolean)}.
+   *
+   * @param copies whether one that runs takes disks along that only this node has
+   */
+  public List<String> reasons(
+      VmId vmid, VmConfig config, NodeName target, boolean running, boolean copies)
+      throws IOException {
+    List<String> reasons = new ArrayList<>();
+    if (running) {
+      for (String device : localDevices(config)) {
+        reasons.add(stays(device));
+      }
+    }
+    VmConfig looked = running && !copies ? config : copyable(vmid, config, target);
+    boolean copied = !looked.text().equals(config.text());
+    reasons.addAll(obstacles(vmid, looked, target).values());
+    if (reasons.isEmpty()) {
+      reasons.addAll(copied ? withoutRoom(vmid, target) : there(vmid, target, running));
+      if (syncsReplica(vmid, config, target)) { // the migration creates what is missing there
+        for (Drive drive : localDrives(config)) {
+          reasons.removeIf(why -> why.startsWith(drive.key() + ": volume '"));
+        }
+      }
+    }
+    return reasons;
+  }
+
+  /** A stopped guest takes disks along that only this node has. */
+  private VmConfig copyable(VmId vmid, VmConfig config, NodeName target) throws IOException {
+    try {
+      return withoutCopied(vmid, config, target, TargetStorages.SAME);
+    } catch (Refused snapshots) {
+      return config;
+    }
+  }
+
+  /** Why that node takes no copies of disks. */
+  private List<String> withoutRoom(VmId vmid, NodeName target) {
+    try {
+      var unused = cluster.replicas(target).holding(vmid);
+      return List.of();
+    } catch (Refused | InvalidInput | IOException no) {
+      return List.of(String.valueOf(no.getMessage()));
+    }
+  }
+
+  /** What that node lacks, but for CD images that the guest does without. */
+  private List<String> lacking(VmId vmid, NodeName target, boolean running) throws IOException {
+    List<String> lacking = new ArrayList<>(cluster.target(target).obstacles(vmid, running));
+    if (!lacking.isEmpty()) {
+      for (String key : new CdImages(at).unused(vmid, at.configOfAnyNode(vmid))) {
+        lacking.removeIf(why -> why.startsWith(key + ": "));
+      }
+    }
+    return lacking;
+  }
+
+  private List<String> there(VmId vmid, NodeName target, boolean running) {
+    try {
+      return lacking(vmid, target, running);
+    } catch (Refused | IOException silent) {
+      return List.of(String.valueOf(silent.getMessage()));
+    }
+  }
+
+  private static String stays(String device) {
+    if (device.matches("amd-sev|intel-tdx")) {
+      return device + " ties the VM's memory to this host's processor: shut the VM down to move it";
+    }
+    if (device.matches("(ide|sata|scsi|virtio)[0-9]+")) {
+      return device
+          + " has snapshot=1, and what the VM wrote since its start stays here: shut the VM down to"
+          + " move it";
+    }
+    return device + " is a device of this host: delete the option or shut the VM down to move it";
+  }
+
+  /** The flags of the CPUs of all nodes that are there; none for a node that does not tell. */
+  public SortedMap<String, Set<String>> cpuFlags() throws IOException {
+    SortedMap<String, Set<String>> nodes = new TreeMap<>();
+    nodes.put(
+        at.settings().node().value(),
+        CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))));
+    for (NodeName node : others()) {
+      try {
+        nodes.put(node.value(), cluster.target(node).cpuFlags());
+      } catch (Refused | IOException silent) {
+        nodes.put(node.value(), Set.of());
+      }
+    }
+    return nodes;
+  }
+
+  /** A disk of this host that is not said to be there on every node. */
+  private static boolean isOnlyHere(Drive drive) {
+    return drive.device().isPresent() && !drive.properties().flag("shared", false);
+  }
+
+  /** The other nodes that are there. */
+  public SortedSet<NodeName> others() {
+    SortedSet<NodeName> others = new TreeSet<>(cluster.online());
+    others.remove(at.settings().node());
+    return others;
+  }
+
+  /** As {@link #localDrives(VmConfig)}, without the CD images that the guest does without. */
+  public List<Drive> localDrives(VmId vmid, VmConfig config) throws IOException {
+    List<Drive> local = localDrives(config);
+    if (local.stream().anyMatch(CdImages::isImage)) {
+      Set<String> unused = new CdImages(at).unused(vmid, config);
+      local.removeIf(drive -> unused.contains(drive.key()));
+    }
+    return local;
+  }
+
+  /** The drives whose volumes only this node can reach. */
+  public List<Drive> localDrives(VmConfig config) throws IOException {
+    List<Drive> local = new ArrayList<>();
+    StorageConfig storages = at.storages().config();
+    for (Drive drive : Drive.in(config.values())) {
+      boolean reachable =
+          drive.volume().stream()
+              .flatMap(volume -> storages.storage(volume.storage()).stream())
+              .anyMatch(StorageDefinition::shared);
+      if (drive.volume().isPresent() && !reachable || isOnlyHere(drive)) {
+        local.add(drive);
+      }
+    }
+    return local;
+  }
+
+  /**
+   * Refuses with the first sentence that there is: what the guest owns counts also where no drive
+   * shows it, as unused disks and snapshots.
+   */
+  public void requireReachableDisks(VmId vmid, VmConfig config, NodeName target)
+      throws IOException {
+    StorageConfig storages = at.storages().config();
+    ReplicatedDisks synced = ReplicatedDisks.forMigration(at, vmid, config, target);
+    Set<VolumeId> drives = new HashSet<>();
+    if (!synced.disks().isEmpty()) {
+      snapshotObstacle(config)
+          .ifPresent(
+              why -> {
+                throw new Refused(why);
+              });
+      Drive.in(config.values()).forEach(drive -> drive.volume().ifPresent(drives::add));
+    }
+    for (VolumeId volume : GuestDisks.owned(vmid, LostSnapshots.without(config))) {
+      Optional<String> why = obstacle(volume, false, storages, target);
+      if (why.isPresent() && !synced.contains(volume) && !drives.contains(volume)) {
+        throw new Refused(why.get());
+      }
+    }
+    for (String why : obstacles(vmid, config, target).values()) {
+      throw new Refused(why);
+    }
+  }
+
+  /**
+   * What ties a running guest to this host, by the option's name: devices, encrypted memory, and
+   * disks that forget what is written.
+   */
+  public List<String> localDevices(VmConfig config) {
+    List<String> found = new ArrayList<>();
+    config
+        .values()
+        .forEach(
+            (key, value) -> {
+              boolean serial = key.matches("serial[0-3]") && value.startsWith("/dev/");
+              boolean usb = key.matches("usb[0-9]+") && !value.startsWith("spice");
+              boolean forgets = Drive.of(key, value).filter(Drive::forgets).isPresent();
+              if (serial
+                  || usb
+                  || forgets
+                  || key.matches("(hostpci|parallel|virtiofs)[0-9]+|ivshmem|amd-sev|intel-tdx")) {
+                found.add(key);
+              }
+            });
+    return found;
+  }
+
+  /**
+   * Refuses what {@link LiveMigration#migrate} would refuse here, without doing anything.
+   *
+   * @throws Refused one sentence with the remedy
+   */
+  public void check(VmId vmid, NodeName target, boolean ignoreLock) throws IOException {
+    check(
+        vmid,
+        target,
+        ignoreLock,
+        new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty()));
+  }
+
+  /** As {@link #check(VmId, NodeName, boolean)}, for a move on those terms. */
+  public void check(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions terms)
+      throws IOException {
+    checkHere(vmid, target, ignoreLock, terms);
+    List<Drive> images = CdImages.in(at.config(vmid).values());
+    if (!terms.localDisks()) {
+      requireWelcome(vmid, target, why -> true);
+    } else if (!images.isEmpty()) { // the disks are not there yet, but a CD image has to be
+      requireWelcome(
+          vmid, target, why -> images.stream().anyMatch(cd -> why.startsWith(cd.key() + ": ")));
+    }
+  }
+
+  /**
+   * As {@link #check(VmId, NodeName, boolean, MigrationOptions)}, without asking the other node.
+   */
+  public void checkHere(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions terms)
+      throws IOException {
+    VmConfig config = at.config(vmid);
+    Workplace.requireUnlocked(vmid, config, ignoreLock);
+    if (target.equals(at.settings().node())) {
+      throw new Refused("VM " + vmid + " is on node '" + target + "' already");
+    }
+    if (!cluster.online().contains(target)) {
+      throw new Refused(
+          cluster.address(target).isPresent()
+              ? "node '" + target + "' is not online: see 'pvecm status'"
+              : "no such cluster node '" + target + "': see 'pvecm nodes'");
+    }
+    if (!cluster.quorate()) {
+      throw new Refused("the cluster has no quorum: see 'pvecm status'");
+    }
+    for (String device : localDevices(config)) {
+      throw new Refused(stays(device));
+    }
+    if (terms.localDisks()) {
+      requireCopiedDisks(vmid, config, target, terms.storages());
+    } else {
+      requireReachableDisks(vmid, config, target);
+    }
+  }
+
+  private void requireWelcome(VmId vmid, NodeName target, Predicate<String> counts) {
+    List<String> reasons;
+    try {
+      reasons = lacking(vmid, target, true).stream().filter(counts).toList();
+    } catch (Target.Unreached starting) {
+      return; // the move itself asks again until the node's daemon is up
+    } catch (Refused | IOException silent) {
+      reasons = List.of(String.valueOf(silent.getMessage()));
+    }
+    for (String why : reasons) {
+      throw new Refused("node '" + target + "' cannot take VM " + vmid + ": " + why);
+    }
+  }
+
+  /** Refuses a guest of which a disk would stay behind when disks are copied to those storages. */
+  public void requireCopiedDisks(
+      VmId vmid, VmConfig config, NodeName target, TargetStorages storages) throws IOException {
+    requireReachableDisks(vmid, withoutCopied(vmid, config, target, storages), target);
+  }
+
+  /** Whether the guest has disks that have to be copied, or are wanted elsewhere. */
+  public boolean needsCopies(VmId vmid, VmConfig config, NodeName target, TargetStorages storages)
+      throws IOException {
+    return !obstacles(vmid, config, target).isEmpty()
+        || new CopiedDisks(at, storages).renames(vmid, config);
+  }
+
+  /** What is left to be looked at when disks are copied. */
+  private VmConfig withoutCopied(
+      VmId vmid, VmConfig config, NodeName target, TargetStorages storages) throws IOException {
+    CopiedDisks copied = new CopiedDisks(at, storages);
+    Set<String> synced = ReplicatedDisks.forMigration(at, vmid, config, target).keys(config);
+    copied.requireSameNames(vmid, config, target, synced);
+    VmConfig left = config;
+    for (Map.Entry<String, StorageId> disk : copied.except(synced).of(vmid, config).entrySet()) {
+      Optional<String> no = copied.refusal(disk.getValue(), target);
+      if (no.isPresent()) {
+        throw new Refused(
+            disk.getKey() + ": " + no.get() + "; send it to another one with --targetstorage");
+      }
+      if (!LostSnapshots.without(config).snapshots().isEmpty()) {
+        throw new Refused(
+            disk.getKey() + " has snapshots, which are not copied: delete them first");
+      }
+      left = left.without(disk.getKey());
+    }
+    return left;
+  }
+
+  /** QEMU does not look: the guest would go on and its programs die of unknown instructions. */
+  public void requireSameCpu(VmId vmid, NodeName target, Progress progress) throws IOException {
+    Set<String> there = Set.of();
+    try {
+      there = cluster.target(target).cpuFlags();
+    } catch (Refused | IOException silent) {
+      progress.line(String.valueOf(silent.getMessage()));
+    }
+    if (there.isEmpty()) {
+      progress.warn(
+          "it is not known whether the CPU of node '" + target + "' has all that this one has");
+      return;
+    }
+    Set<String> missing =
+        CpuFlags.missing(
+            CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))), there);
+    if (!missing.isEmpty()) {
+      throw new Refused(
+          "VM "
+              + vmid
+              + " has the CPU type 'host', and the CPU of node '"
+              + target
+              + "' lacks "
+              + String.join(", ", missing)
+              + ": shut the VM down to move it, or give it a type that both have");
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package org.quorate.guest.migration.disks;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.TargetStorages;
+import org.quorate.guest.migration.nodes.DiskRequest;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains;
+
+/** The disks of a guest that are copied when it moves to another node, and where they go. */
+public record CopiedDisks(Workplace at, TargetStorages storages, Set<String> excluded) {
+  public CopiedDisks(Workplace at, TargetStorages storages) {
+    this(at, storages, Set.of());
+  }
+
+  /** Without the disks of these options, which reach the target in another way. */
+  public CopiedDisks except(Set<String> keys) {
+    return new CopiedDisks(at, storages, keys);
+  }
+
+  /**
+   * The storages for them, by their options. A base stays, for the clones that need it, and so does
+   * what every node sees, unless it is sent elsewhere by name.
+   */
+  public SortedMap<String, StorageId> of(VmId vmid, VmConfig config) throws IOException {
+    SortedMap<String, StorageId> targets = new TreeMap<>();
+    StorageConfig known = at.storages().config();
+    for (Drive drive : Drive.in(config.values())) {
+      Optional<VolumeId> volume = drive.volume().filter(one -> isOwn(vmid, one));
+      volume
+          .flatMap(one -> known.storage(one.storage()))
+          .flatMap(from -> storages.of(from.id(), from.shared()))
+          .ifPresent(to -> targets.put(drive.key(), to));
+    }
+    targets.keySet().removeAll(excluded);
+    return targets;
+  }
+
+  private static boolean isOwn(VmId vmid, VolumeId volume) {
+    return volume.own().name().matches("(?:.*/)?vm-" + vmid + "-[^/]+");
+  }
+
+  /** Whether some go to a storage that has another name than theirs. */
+  public boolean renames(VmId vmid, VmConfig config) throws IOException {
+    return of(vmid, config).entrySet().stream()
+        .anyMatch(disk -> !disk.getValue().equals(volume(config, disk.getKey()).storage()));
+  }
+
+  /** Refuses other storages for the disks of these options, whose replicas become the disks. */
+  public void requireSameNames(VmId vmid, VmConfig config, NodeName there, Set<String> replicated)
+      throws IOException {
+    Set<String> others = new HashSet<>(config.values().keySet());
+    others.removeAll(replicated);
+    if (except(others).renames(vmid, config)) {
+      throw new Refused(
+          "node '"
+              + there
+              + "' has a replica of VM "
+              + vmid
+              + ", which becomes its disks: leave --targetstorage out, or remove the replica with"
+              + " 'pvesr delete'");
+    }
+  }
+
+  /** Why that node cannot take a disk there; empty when it can, as far as storage.cfg says. */
+  public Optional<String> refusal(StorageId storage, NodeName target) throws IOException {
+    StorageConfig known = at.storages().config();
+    Optional<StorageDefinition> definition = known.storage(storage);
+    if (definition.isEmpty()) {
+      return Optional.of(known.absence(storage));
+    }
+    Optional<String> refusal = definition.get().refusal(target);
+    if (refusal.isPresent()) {
+      return refusal;
+    }
+    if (definition.get().offersLuns()) {
+      return Optional.of("new disks on storage '" + storage + "' are made by its iSCSI server");
+    }
+    return definition.get().content().contains("images")
+        ? Optional.empty()
+        : Optional.of("storage '" + storage + "' does not hold disks: its content lacks 'images'");
+  }
+
+  /** How large they are now, with their storages. */
+  public SortedMap<String, DiskRequest> rooms(VmId vmid, VmConfig config) throws IOException {
+    SortedMap<String, DiskRequest> rooms = new TreeMap<>();
+    for (Map.Entry<String, StorageId> disk : of(vmid, config).entrySet()) {
+      VolumeId volume = volume(config, disk.getKey());
+      try {
+        new VolumeChains(at.storages()).require(VolumeChains.Operation.MIGRATE, volume);
+      } catch (InvalidInput chained) {
+        throw new Refused(String.valueOf(chained.getMessage()));
+      }
+      long now =
+          at.storages()
+              .find(volume)
+              .orElseThrow(() -> new Refused("'" + volume + "' does not exist"))
+              .size()
+              .bytes();
+      // A TPM's file is as long as what the TPM has stored yet.
+      boolean tpm = disk.getKey().startsWith(Drive.Bus.TPMSTATE.word());
+      Optional<StorageId> other =
+          Optional.of(disk.getValue()).filter(to -> !to.equals(volume.storage()));
+      rooms.put(disk.getKey(), new DiskRequest(tpm ? Drive.TPM_SIZE.bytes() : now, other));
+    }
+    return rooms;
+  }
+
+  public static VolumeId volume(VmConfig config, String key) {
+    return config
+        .get(key)
+        .flatMap(value -> Drive.of(key, value))
+        .flatMap(Drive::volume)
+        .orElseThrow(() -> new Refused("the VM has no disk '" + key + "'"));
+  }
+}

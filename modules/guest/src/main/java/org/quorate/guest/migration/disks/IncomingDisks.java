@@ -1,0 +1,276 @@
+package org.quorate.guest.migration.disks;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.files.MovedDisks;
+import org.quorate.guest.migration.files.MovedDisks.Disk;
+import org.quorate.guest.migration.files.MovedDisks.Move;
+import org.quorate.guest.migration.files.MovedDisks.Side;
+import org.quorate.guest.migration.nodes.DiskRequest;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.ReceivedDisks;
+import org.quorate.guest.volume.SlowRemoval;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Disks that come to this node with a guest. They have names of their own until the guest is this
+ * node's by its move: a copy that is not whole can never be taken for its disk.
+ */
+public final class IncomingDisks {
+  private static final Logger log = LoggerFactory.getLogger(IncomingDisks.class);
+
+  /** So much of a migration's id keeps the volumes of two moves apart on a shared storage. */
+  private static final int ID_LENGTH = 8;
+
+  private final Workplace at;
+  private final MovedDisks moves;
+  private final ReceivedDisks received;
+
+  public IncomingDisks(Workplace at) {
+    this.at = at;
+    this.moves = at.moves();
+    this.received = new ReceivedDisks(at);
+  }
+
+  /**
+   * Allocates empty disks.
+   *
+   * @param config the guest's, as it is on its source
+   * @param rooms what is needed, by the disks' options
+   */
+  public void makeRoom(Migration migration, VmConfig config, SortedMap<String, DiskRequest> rooms)
+      throws IOException, InterruptedException {
+    VmId vmid = migration.vmid();
+    discard(vmid);
+    boolean done = false;
+    try {
+      Move move = new Move(migration.source(), migration.id(), plan(migration, config, rooms));
+      moves.write(Side.ARRIVING, vmid, move);
+      for (Disk disk : move.disks()) {
+        DiskRequest room = Objects.requireNonNull(rooms.get(disk.key()), disk.key());
+        make(vmid, disk, new DiskSize(room.bytes()));
+      }
+      done = true;
+    } catch (InvalidInput no) {
+      throw new Refused(String.valueOf(no.getMessage()));
+    } finally {
+      if (!done) {
+        discard(vmid);
+      }
+    }
+  }
+
+  private void make(VmId vmid, Disk disk, DiskSize size) throws IOException, InterruptedException {
+    StorageId storage = disk.volume().storage();
+    DiskFormat format = DirectoryLayout.format(disk.volume());
+    if (disk.volume().equals(disk.end())) {
+      var seed = at.storages().seed(storage, vmid, format, size);
+    } else {
+      String name = file(disk.volume()).replaceFirst("\\.(raw|qcow2)$", "");
+      var made = at.storages().create(storage, vmid, name, format, size);
+    }
+  }
+
+  /** How the disks are called on their way, and in the end. */
+  private List<Disk> plan(
+      Migration migration, VmConfig config, SortedMap<String, DiskRequest> rooms)
+      throws IOException {
+    VmId vmid = migration.vmid();
+    Set<VolumeId> taken = new HashSet<>(GuestDisks.references(config));
+    List<Disk> disks = new ArrayList<>();
+    for (Map.Entry<String, DiskRequest> room : rooms.entrySet()) {
+      String key = room.getKey();
+      VolumeId old = CopiedDisks.volume(config, key).own();
+      StorageId to = room.getValue().storage().orElse(old.storage());
+      DiskFormat format = at.storages().format(to, DirectoryLayout.format(old));
+      if (isSeed(config, key)) {
+        VolumeId seed = named(to, vmid, "cloudinit", format);
+        disks.add(new Disk(key, seed, seed));
+        continue;
+      }
+      String way = "arriving-" + key + "-" + migration.id().value().substring(0, ID_LENGTH);
+      VolumeId end = to.equals(old.storage()) ? old : free(to, vmid, format, taken);
+      if (at.storages().find(end).isPresent()) {
+        throw new Refused(
+            "'"
+                + end
+                + "' is on node '"
+                + at.settings().node()
+                + "' too: mark the storage shared if both see the same, or remove it there with"
+                + " 'pvesm free --force 1'");
+      }
+      taken.add(end);
+      disks.add(new Disk(key, named(to, vmid, way, format), end));
+    }
+    return disks;
+  }
+
+  private static boolean isSeed(VmConfig config, String key) {
+    return config.get(key).flatMap(value -> Drive.of(key, value)).filter(Drive::isSeed).isPresent();
+  }
+
+  private VolumeId named(StorageId storage, VmId vmid, String rest, DiskFormat format)
+      throws IOException {
+    String name = "vm-" + vmid + "-" + rest;
+    return new VolumeId(
+        storage,
+        at.storages().definition(storage).isDirectory()
+            ? vmid + "/" + name + "." + format.word()
+            : name);
+  }
+
+  /** The next free name that the configuration does not name either. */
+  private VolumeId free(StorageId storage, VmId vmid, DiskFormat format, Set<VolumeId> taken)
+      throws IOException {
+    List<String> names = new ArrayList<>();
+    at.storages().list(storage).forEach(volume -> names.add(file(volume.id())));
+    taken.stream()
+        .filter(volume -> volume.storage().equals(storage))
+        .forEach(volume -> names.add(file(volume)));
+    return named(storage, vmid, "disk-" + DirectoryLayout.nextDisk(vmid, names), format);
+  }
+
+  private static String file(VolumeId volume) {
+    return volume.name().substring(volume.name().lastIndexOf('/') + 1);
+  }
+
+  /** The drives that arrive with a migration, as they are called meanwhile. */
+  public List<Drive> in(VmId vmid, MigrationId id, VmConfig config) throws IOException {
+    List<Drive> drives = new ArrayList<>();
+    Optional<Move> move = moves.read(Side.ARRIVING, vmid).filter(one -> one.id().equals(id));
+    for (Disk disk : move.map(Move::disks).orElse(List.of())) {
+      Optional<Drive> drive = config.get(disk.key()).flatMap(value -> Drive.of(disk.key(), value));
+      Optional<Volume> volume = at.storages().find(disk.volume());
+      if (drive.isPresent() && volume.isPresent()) {
+        drives.add(drive.get().allocated(volume.get().id(), volume.get().size()));
+      }
+    }
+    return drives;
+  }
+
+  /**
+   * Lets the source of a stopped guest write to them.
+   *
+   * @return the port at that address
+   */
+  public int open(Migration migration, VmConfig config, String address)
+      throws IOException, InterruptedException {
+    List<Drive> drives = in(migration.vmid(), migration.id(), config);
+    if (drives.isEmpty()) {
+      throw new Refused("no such migration");
+    }
+    return received.listen(
+        migration.vmid(), drives.stream().filter(drive -> !drive.isSeed()).toList(), address);
+  }
+
+  /** The keys of the disks that were newly allocated as zeros for that migration. */
+  public Set<String> zeroed(VmId vmid, MigrationId id) throws IOException {
+    Set<String> keys = new TreeSet<>();
+    Optional<Move> move = moves.read(Side.ARRIVING, vmid).filter(one -> one.id().equals(id));
+    for (Disk disk : move.map(Move::disks).orElse(List.of())) {
+      boolean seed = disk.volume().equals(disk.end());
+      if (!seed && at.storages().allocatesZeroed(disk.volume().storage())) {
+        keys.add(disk.key());
+      }
+    }
+    return keys;
+  }
+
+  /** Whether disks arrive with that migration. */
+  public boolean has(VmId vmid, MigrationId id) throws IOException {
+    return moves.read(Side.ARRIVING, vmid).filter(move -> move.id().equals(id)).isPresent();
+  }
+
+  /** The configuration with them, for the QEMU that waits. */
+  public VmConfig named(VmId vmid, MigrationId id, VmConfig config) throws IOException {
+    if (moves.read(Side.ARRIVING, vmid).filter(move -> !move.id().equals(id)).isPresent()) {
+      discard(vmid); // of a move that failed: it must not be taken for this one's
+    }
+    VmConfig named = config;
+    for (Drive drive : in(vmid, id, config)) {
+      named = named.with(drive.key(), flushing(drive));
+    }
+    return named;
+  }
+
+  /** With cache=unsafe QEMU would ignore the flush after which the source is freed. */
+  private static String flushing(Drive drive) {
+    return drive.toString().replaceFirst("(^|,)cache=unsafe(?=,|$)", "$1cache=writeback");
+  }
+
+  /**
+   * The guest is this node's by its move: its disks are whole and get their names. Call {@link
+   * #forget} when the configuration is written.
+   *
+   * @return the configuration with them; what was a linked clone is none any more
+   */
+  public VmConfig settle(VmId vmid, VmConfig config) throws IOException {
+    received.close(vmid);
+    VmConfig whole = config;
+    Optional<Move> move = moves.read(Side.ARRIVING, vmid);
+    for (Disk disk : move.map(Move::disks).orElse(List.of())) {
+      Volume named = at.storages().renamed(disk.volume(), disk.end());
+      if (at.process(vmid).isEmpty()) {
+        DiskCopy.deactivate(at, disk.end());
+      }
+      Optional<Drive> drive = config.get(disk.key()).flatMap(value -> Drive.of(disk.key(), value));
+      if (drive.isPresent() && !drive.get().volume().equals(Optional.of(disk.end()))) {
+        whole = whole.with(disk.key(), drive.get().allocated(disk.end(), named.size()).toString());
+      }
+    }
+    return whole;
+  }
+
+  /** The guest's configuration names its disks. */
+  public void forget(VmId vmid) throws IOException {
+    moves.remove(Side.ARRIVING, vmid);
+  }
+
+  /** Frees what was to come, unless the guest is this node's. */
+  public void discard(VmId vmid) throws IOException {
+    Optional<Move> move = moves.read(Side.ARRIVING, vmid);
+    if (move.isEmpty() || at.store().read(vmid).isPresent()) {
+      return;
+    }
+    received.close(vmid);
+    NodeName owner = at.store().everywhere().get(vmid);
+    Optional<VmConfig> config = owner == null ? Optional.empty() : at.store().read(owner, vmid);
+    Set<VolumeId> used = config.map(GuestDisks::references).orElse(Set.of());
+    for (Disk disk : move.get().disks()) {
+      boolean seed = disk.volume().equals(disk.end());
+      if (!seed || !used.contains(disk.volume()) || !isShared(disk.volume())) {
+        var done = SlowRemoval.free(at.storages(), disk.volume());
+      }
+    }
+    moves.remove(Side.ARRIVING, vmid);
+  }
+
+  private boolean isShared(VolumeId volume) throws IOException {
+    return at.storages().definition(volume.storage()).shared();
+  }
+}

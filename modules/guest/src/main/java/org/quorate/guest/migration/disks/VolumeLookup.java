@@ -1,0 +1,62 @@
+package org.quorate.guest.migration.disks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.quorate.guest.migration.files.MovedDisks;
+import org.quorate.guest.migration.nodes.FoundVolume;
+import org.quorate.guest.migration.offline.MigrationToDisks;
+import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.files.ReplicaNames;
+import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/** Tells the source of a {@link MigrationToDisks} what this node has under a volume's name. */
+public record VolumeLookup(Workplace at) {
+  /** Empty if this node has no such volume. */
+  public Optional<FoundVolume> find(VmId vmid, VolumeId volume) throws IOException {
+    if (!GuestDisks.owned(vmid, at.configOfAnyNode(vmid)).contains(volume)) {
+      throw new Refused("'" + volume + "' is not a volume of VM " + vmid);
+    }
+    Optional<Volume> found = at.storages().find(volume);
+    return found.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new FoundVolume(found.get().size(), changed(volume), copy(vmid, volume)));
+  }
+
+  /** The time of a device file says when it was activated, not when it was written. */
+  private Optional<Instant> changed(VolumeId volume) throws IOException {
+    Storages storages = at.storages();
+    return storages.hasFiles(storages.definition(volume.storage()))
+        ? Optional.of(Files.getLastModifiedTime(storages.path(volume)).toInstant())
+        : Optional.empty();
+  }
+
+  private Optional<String> copy(VmId vmid, VolumeId volume) throws IOException {
+    Holding holding = new Holdings(at.settings().replicas()).read(vmid);
+    if (Stream.concat(holding.disks().stream(), holding.arriving().stream())
+        .anyMatch(disk -> disk.volume().own().equals(volume.own()))) {
+      return Optional.of("a replica");
+    }
+    if (ReplicaNames.isReserved(volume)) {
+      return Optional.of("a conflict copy or an incomplete replica");
+    }
+    for (MovedDisks.Side side : MovedDisks.Side.values()) {
+      if (at.moves().read(side, vmid).stream()
+          .flatMap(move -> move.disks().stream())
+          .flatMap(disk -> Stream.of(disk.volume(), disk.end()))
+          .anyMatch(left -> left.own().equals(volume.own()))) {
+        return Optional.of("a leftover of a migration");
+      }
+    }
+    return Optional.empty();
+  }
+}

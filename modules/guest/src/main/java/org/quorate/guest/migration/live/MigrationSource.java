@@ -1,0 +1,354 @@
+package org.quorate.guest.migration.live;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lifecycle.GuestStop;
+import org.quorate.guest.migration.Answer;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.Outgoing;
+import org.quorate.guest.migration.Stage;
+import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.StreamAddress;
+import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.migration.nodes.Target.Resumption;
+import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.replication.source.ReplicaHandOver;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/**
+ * One guest on its way to another node: carries out what {@link Outgoing} decides, with the guest's
+ * lock held.
+ */
+public final class MigrationSource {
+  public static final String LOCK = "migrate";
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration POLL = Duration.ofMillis(5);
+
+  /** A write to /etc/pve takes milliseconds; a target that cannot write unlocks the guest later. */
+  private static final Duration UNLOCKED_WITHIN = Duration.ofSeconds(5);
+
+  private final Workplace at;
+  private final GuestStop stop;
+  private final Cluster cluster;
+  private final Migration migration;
+  private final Optional<Hardware> hardware;
+  private final VmId vmid;
+  private final NodeName there;
+  private final Target target;
+  private final MigrationOptions terms;
+  private final Progress progress;
+  private final TargetHeartbeat contact;
+  private final OutgoingDisks disks;
+  private final OutgoingMemory memory;
+
+  /** Where the target's QEMU listens, once it said so. */
+  private @Nullable StreamAddress streamAddress;
+
+  /** What the target answers that waits for the file; set when the guest stands still. */
+  private @Nullable FutureTask<Resumption> asked;
+
+  /**
+   * @param hardware of the running QEMU; empty where an earlier daemon asked the target already
+   */
+  MigrationSource(
+      Workplace at,
+      GuestStop stop,
+      Cluster cluster,
+      Migration migration,
+      Optional<Hardware> hardware,
+      NodeName there,
+      MigrationOptions terms,
+      Progress progress) {
+    this.at = at;
+    this.stop = stop;
+    this.cluster = cluster;
+    this.migration = migration;
+    this.hardware = hardware;
+    this.vmid = migration.vmid();
+    this.there = there;
+    this.target = cluster.target(there);
+    this.terms = terms;
+    this.progress = progress;
+    this.contact = new TargetHeartbeat(target, migration);
+    ReplicaHandOver replica =
+        new ReplicaHandOver(at, vmid, there, () -> cluster.replicas(there), terms, progress);
+    this.disks = new OutgoingDisks(at, vmid, there, replica, terms.storages(), progress);
+    this.memory =
+        new OutgoingMemory(
+            at, migration, there, target, contact, terms, progress, disks, this::askToRun);
+  }
+
+  /** Whether the configuration has a migration's lock. */
+  public static boolean hasLocked(VmConfig config) {
+    return config.get("lock").filter(LOCK::equals).isPresent();
+  }
+
+  /**
+   * Goes on until it is over. An interrupt asks for its end, which may come too late.
+   *
+   * @return where it ended
+   */
+  Outgoing run(Outgoing from) {
+    Outgoing machine = from;
+    boolean interrupted = false;
+    try {
+      while (!machine.over()) {
+        if (Thread.interrupted()) {
+          interrupted = true;
+          machine = machine.cancelled(TargetHeartbeat.now());
+        }
+        try {
+          StageResult reply = carryOut(machine.stage());
+          machine = machine.answered(reply.answer(), reply.why(), TargetHeartbeat.now());
+        } catch (InterruptedException wanted) {
+          interrupted = true;
+          machine = machine.cancelled(TargetHeartbeat.now());
+        }
+      }
+    } finally {
+      contact.end();
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    return machine;
+  }
+
+  private StageResult carryOut(Stage stage) throws InterruptedException {
+    if (terms.postCopy() && stage.endsQemu()) {
+      Optional<StageResult> pending = new PostCopy(at, vmid).pending();
+      if (pending.isPresent()) {
+        if (pending.get().answer() == Answer.ENDED) {
+          progress.warn(pending.get().why());
+        }
+        return pending.get();
+      }
+    }
+    return switch (stage) {
+      case ASK -> ask();
+      case SEND -> memory.send(Objects.requireNonNull(streamAddress, "nobody listens"));
+      case WATCH -> memory.watch();
+      case CANCEL -> memory.cancel();
+      case CHECK -> memory.check();
+      case COMMIT -> commit();
+      case SETTLE -> settle();
+      case RECLAIM -> reclaim();
+      case CONTINUE -> memory.goOn();
+      case RESUME -> resume();
+      case QUIT -> quit(true);
+      case ABANDON -> quit(false);
+      case RELEASE -> release();
+      case MOVED, STAYED, LEFT -> throw new IllegalStateException("it is over");
+    };
+  }
+
+  private StageResult ask() throws InterruptedException {
+    progress.line("starting VM " + vmid + " on remote node '" + there + "'");
+    long asked = TargetHeartbeat.now();
+    try {
+      if (terms.localDisks()) {
+        target.makeRoom(migration, disks.rooms());
+      }
+      StreamOptions options = memory.streamOptions();
+      FutureTask<StageResult> ready = new FutureTask<>(memory::prepare);
+      Thread.ofVirtual().name("prepare-" + vmid).start(ready);
+      streamAddress = target.prepare(migration, hardware.orElseThrow(), options);
+      StageResult here = ready.get();
+      if (here.answer() != Answer.DONE) {
+        return here;
+      }
+    } catch (ExecutionException defect) {
+      return new StageResult(Answer.NOT_DONE, "QEMU cannot send: " + defect.getMessage());
+    } catch (Refused no) {
+      return new StageResult(Answer.NOT_DONE, String.valueOf(no.getMessage()));
+    } catch (Target.Unreached notYet) {
+      progress.line(notYet.getMessage() + ": asked again");
+      Thread.sleep(RETRY);
+      return new StageResult(Answer.GOING_ON, String.valueOf(notYet.getMessage()));
+    } catch (IOException unknown) {
+      return new StageResult(Answer.UNKNOWN, String.valueOf(unknown.getMessage()));
+    }
+    contact.begin(asked);
+    return StageResult.of(Answer.DONE);
+  }
+
+  /**
+   * Asks the target to let the guest run, which it does when it has all of it and the file: so that
+   * it waits by then, and the guest stands still for no longer than both take.
+   */
+  private void askToRun() {
+    if (asked == null || asked.isDone()) {
+      FutureTask<Resumption> waits = new FutureTask<>(() -> target.resume(migration));
+      Thread.ofVirtual().name("resume-" + vmid).start(waits);
+      asked = waits;
+    }
+  }
+
+  private StageResult commit() {
+    if (!cluster.quorate()) {
+      return new StageResult(
+          Answer.NOT_DONE, "the cluster has no quorum (see 'pvecm status'): the VM stays here");
+    }
+    try {
+      contact.requireFresh();
+    } catch (Refused | IOException silent) {
+      return new StageResult(
+          Answer.NOT_DONE,
+          "node '" + there + "' does not answer, the VM stays here: " + silent.getMessage());
+    }
+    try {
+      askToRun();
+      disks.note(migration);
+      at.store().handOver(vmid, there);
+      progress.line("its configuration is on node '" + there + "' now");
+      return StageResult.of(Answer.DONE);
+    } catch (IOException unknown) {
+      return new StageResult(
+          Answer.UNKNOWN, "the configuration could not be handed over: " + unknown.getMessage());
+    }
+  }
+
+  /**
+   * Where the file is, for good: a file that is still here is written once more, and what this node
+   * began before is ordered before that.
+   */
+  private StageResult settle() throws InterruptedException {
+    try {
+      if (cluster.quorate()) {
+        Optional<VmConfig> here = at.store().read(vmid);
+        if (here.isPresent()) {
+          at.store().write(vmid, here.get().with("lock", LOCK));
+          return StageResult.of(Answer.HERE);
+        }
+        SortedMap<VmId, NodeName> all = at.store().everywhere();
+        NodeName owner = all.get(vmid);
+        if (owner == null || owner.equals(at.settings().node())) {
+          progress.line("its configuration is on no node: is /etc/pve there?");
+          Thread.sleep(RETRY);
+          return all.isEmpty()
+              ? StageResult.of(Answer.UNKNOWN)
+              : memory.silent(new IOException("the VM is on no node"));
+        }
+        Answer whose = owner.equals(there) ? Answer.THERE : Answer.ELSEWHERE;
+        return new StageResult(whose, "the VM is node '" + owner + "'s now");
+      }
+    } catch (IOException again) {
+      progress.line("it is not known whose the VM is: " + again.getMessage());
+      Thread.sleep(RETRY);
+      return StageResult.of(Answer.UNKNOWN);
+    }
+    Thread.sleep(RETRY);
+    return memory.silent(new IOException("the cluster has no quorum"));
+  }
+
+  private StageResult reclaim() throws InterruptedException {
+    contact.end();
+    progress.line("ending the VM's QEMU on node '" + there + "'");
+    try {
+      return StageResult.of(target.drop(migration) ? Answer.DONE : Answer.ELSEWHERE);
+    } catch (Refused | IOException unknown) {
+      progress.line("node '" + there + "' does not answer: " + unknown.getMessage());
+      Thread.sleep(RETRY);
+      return memory.silent(new IOException(unknown));
+    }
+  }
+
+  private StageResult resume() throws InterruptedException {
+    try {
+      return switch (resumption()) {
+        case RUNNING -> StageResult.of(Answer.DONE);
+        case RETURNED ->
+            new StageResult(Answer.RETURNED, "node '" + there + "' could not let the VM run");
+        case NOTHING -> new StageResult(Answer.ELSEWHERE, "node '" + there + "' has lost the VM");
+      };
+    } catch (Refused | IOException unknown) {
+      progress.line("node '" + there + "' has not let the VM run yet: " + unknown.getMessage());
+      Thread.sleep(RETRY);
+      return memory.silent(new IOException("node '" + there + "' did not answer", unknown));
+    }
+  }
+
+  /** The guest stands still: what was asked while its file was on its way is answered first. */
+  private Resumption resumption() throws IOException, InterruptedException {
+    FutureTask<Resumption> first = asked;
+    asked = null;
+    if (first != null) {
+      try {
+        Resumption early = first.get();
+        if (early != Resumption.NOTHING) {
+          return early;
+        }
+      } catch (ExecutionException tooEarly) {
+        // The file took its time: the target did not see it as soon as that.
+      }
+    }
+    return target.resume(migration);
+  }
+
+  /**
+   * Who moves a guest may do the next thing with it at once; its lock goes while QEMU ends here.
+   */
+  private void awaitUnlocked() throws IOException, InterruptedException {
+    long end = TargetHeartbeat.now() + UNLOCKED_WITHIN.toMillis();
+    while (TargetHeartbeat.now() < end
+        && at.store().read(there, vmid).filter(MigrationSource::hasLocked).isPresent()) {
+      Thread.sleep(POLL);
+    }
+  }
+
+  /**
+   * @param runs whether the guest is known to run on the target, with its disks
+   */
+  private StageResult quit(boolean runs) throws InterruptedException {
+    contact.end();
+    try {
+      stop.stop(vmid, progress);
+      if (runs) {
+        disks.keepReplica();
+        awaitUnlocked(); // until then the configuration names the former volumes
+        disks.free();
+      }
+      return StageResult.of(Answer.DONE);
+    } catch (IOException left) {
+      progress.warn(String.valueOf(left.getMessage()));
+      return new StageResult(Answer.NOT_DONE, String.valueOf(left.getMessage()));
+    }
+  }
+
+  private StageResult release() throws InterruptedException {
+    contact.end();
+    try {
+      var unused = target.drop(migration);
+    } catch (Refused | IOException byItself) {
+      progress.line("node '" + there + "' ends its QEMU by itself: " + byItself.getMessage());
+    }
+    disks.release();
+    try {
+      Optional<VmConfig> here = at.store().read(vmid);
+      if (here.filter(MigrationSource::hasLocked).isPresent()) {
+        at.store().write(vmid, here.get().without("lock"));
+      }
+      if (at.process(vmid).isEmpty()) {
+        at.tidy(vmid);
+      }
+      at.marks().removeOutgoing(vmid);
+      return StageResult.of(Answer.DONE);
+    } catch (IOException later) {
+      progress.warn("the configuration is unlocked later: " + later.getMessage());
+      return new StageResult(Answer.NOT_DONE, String.valueOf(later.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,246 @@
+package org.quorate.guest.migration.live;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.Contact;
+import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.files.Marks.Mark;
+import org.quorate.guest.migration.files.Marks.Phase;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.Target.Resumption;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Guests on their way to this node: what their sources ask for, and what {@link Incoming} says. */
+final class MigrationTarget {
+  private static final Logger log = LoggerFactory.getLogger(MigrationTarget.class);
+
+  /** The file was given by an acknowledged write; this node may see it a little later. */
+  private static final Duration SEEN_WITHIN = Duration.ofSeconds(3);
+
+  private static final Duration POLL = Duration.ofMillis(2);
+
+  private final Workplace at;
+  private final Cluster cluster;
+  private final IncomingDisks disks;
+  private final IncomingQemu awaited;
+  private final Map<MigrationId, Contact> contacts = new ConcurrentHashMap<>();
+
+  MigrationTarget(Workplace at, Cluster cluster, IncomingDisks disks, IncomingQemu awaited) {
+    this.at = at;
+    this.cluster = cluster;
+    this.disks = disks;
+    this.awaited = awaited;
+  }
+
+  private static long now() {
+    return System.nanoTime() / 1_000_000;
+  }
+
+  /** A migration begins, whose source is heard from now on. */
+  void expect(MigrationId id) throws IOException {
+    contacts.keySet().retainAll(at.marks().allIncoming().values().stream().map(Mark::id).toList());
+    contacts.put(id, new Contact(true, now()));
+  }
+
+  /** The source goes on. */
+  void tell(VmId vmid, MigrationId id) throws IOException {
+    Mark mark = mine(vmid, id).orElseThrow(() -> new Refused("no such migration"));
+    if (!contact(mark).hears(now())) {
+      throw new Refused("its source was silent for too long: the migration is over");
+    }
+  }
+
+  private Optional<Mark> mine(VmId vmid, MigrationId id) throws IOException {
+    return at.marks().incoming(vmid).filter(mark -> mark.id().equals(id));
+  }
+
+  private Contact contact(Mark mark) {
+    return contacts.computeIfAbsent(mark.id(), id -> new Contact(false, now()));
+  }
+
+  /**
+   * Lets the guest run, whose file its source gave to this node.
+   *
+   * @param mayRun whether somebody answers for it here; else it is given back if it never ran
+   * @throws IOException when it cannot be said yet; ask again
+   */
+  Resumption resume(VmId vmid, MigrationId id, boolean mayRun)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      Optional<Mark> mark = mine(vmid, id);
+      if (mark.isEmpty() && disks.has(vmid, id) && at.process(vmid).isEmpty()) {
+        // It is stopped, and only its disks came.
+        if (given(vmid, SEEN_WITHIN)) {
+          awaited.unlockNow(vmid);
+        }
+        return Resumption.NOTHING;
+      }
+      // First what can be known before the file is here: the guest stands still.
+      if (mark.isEmpty()) {
+        return resume(vmid, mark, awaited.state(vmid), null, mayRun);
+      }
+      try (IncomingQemu.Asked asked = awaited.loaded(vmid)) {
+        return resume(vmid, mark, asked.state(), asked.qmp(), mayRun);
+      }
+    }
+  }
+
+  /**
+   * Call with the guest's lock held.
+   *
+   * @param qmp a connection to its QEMU that is open; null for none
+   */
+  private Resumption resume(
+      VmId vmid, Optional<Mark> mark, Incoming.Qemu qemu, @Nullable QmpClient qmp, boolean mayRun)
+      throws IOException, InterruptedException {
+    boolean here = given(vmid, mark.isPresent() ? SEEN_WITHIN : Duration.ZERO);
+    mark.ifPresent(known -> contact(known).hears(now()));
+    Incoming.Seen seen =
+        new Incoming.Seen(qemu, now(), here ? now() : -1, false, cluster.quorate(), true);
+    return switch (Incoming.asked(
+        seen, mark.isPresent(), in(mark, Phase.TRIED), in(mark, Phase.RETURNED))) {
+      case RUN ->
+          mayRun || in(mark, Phase.TRIED)
+              ? run(vmid, mark.orElseThrow(), qmp)
+              : awaited.giveBack(vmid, mark.orElseThrow());
+      case RUNS -> {
+        if (mark.isPresent()) {
+          awaited.forget(vmid);
+        }
+        yield Resumption.RUNNING;
+      }
+      case GIVE_BACK -> awaited.giveBack(vmid, mark.orElseThrow());
+      case GIVEN_BACK -> Resumption.RETURNED;
+      case NOTHING -> {
+        if (mark.isPresent()) {
+          awaited.drop(vmid);
+        }
+        yield Resumption.NOTHING;
+      }
+      case LATER ->
+          throw new IOException(
+              "VM " + vmid + " is not this node's yet, or this node has no quorum");
+    };
+  }
+
+  private Resumption run(VmId vmid, Mark mark, @Nullable QmpClient qmp)
+      throws IOException, InterruptedException {
+    return qmp == null ? awaited.run(vmid, mark, true) : awaited.run(vmid, mark, true, qmp);
+  }
+
+  private static boolean in(Optional<Mark> mark, Phase phase) {
+    return mark.filter(known -> known.phase() == phase).isPresent();
+  }
+
+  private boolean given(VmId vmid, Duration limit) throws IOException, InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    while (at.store().read(vmid).isEmpty()) {
+      if (System.nanoTime() >= end) {
+        return false;
+      }
+      Thread.sleep(POLL);
+    }
+    return true;
+  }
+
+  /**
+   * Ends the waiting QEMU.
+   *
+   * @return true when it is proven gone; false when the guest is this node's
+   */
+  boolean drop(VmId vmid, MigrationId id) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      if (at.store().read(vmid).isPresent()) {
+        return false;
+      }
+      Optional<Mark> mark = mine(vmid, id);
+      if (at.process(vmid).isPresent() && !in(mark, Phase.WAITING)) {
+        requireLeftOver(vmid, mark);
+      }
+      if (mark.isPresent() || at.process(vmid).isPresent()) {
+        log.info("VM {} does not come: its source goes on with it", vmid);
+        awaited.end(vmid);
+      }
+      if (disks.has(vmid, id)) {
+        disks.discard(vmid);
+      }
+      contacts.remove(id);
+      return true;
+    }
+  }
+
+  /**
+   * A QEMU that may have run is ended only when it is certain that the guest is not this node's.
+   *
+   * @throws IOException when that is not known, or when it belongs to another migration
+   */
+  private void requireLeftOver(VmId vmid, Optional<Mark> mine) throws IOException {
+    boolean another = mine.isEmpty() && at.marks().incoming(vmid).isPresent();
+    if (another || at.marks().outgoing(vmid).isPresent() || !cluster.quorate()) {
+      throw new IOException("VM " + vmid + " has a QEMU here: ask again");
+    }
+  }
+
+  /** Looks after one; called every second. */
+  void look(VmId vmid, Mark mark) throws IOException, InterruptedException {
+    Incoming.File file = file(vmid, mark);
+    boolean here = file.isHere();
+    Incoming.Qemu qemu = awaited.state(vmid);
+    Incoming.Decision decision = contact(mark).decide(qemu, file, cluster.quorate(), now());
+    if (decision == Incoming.Decision.WAIT) {
+      return;
+    }
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      Optional<Mark> still = mine(vmid, mark.id());
+      if (still.isEmpty()) {
+        return;
+      }
+      log.info("VM {} from {}: {}", vmid, mark.other(), decision);
+      switch (decision) {
+        case RESUME -> {
+          if (file(vmid, mark) == Incoming.File.GIVEN) {
+            var unused = awaited.run(vmid, still.get(), false);
+          }
+        }
+        case KILL -> {
+          if (in(still, Phase.WAITING)) {
+            awaited.kill(vmid); // the mark stays: its source may come to take it back
+          } else {
+            awaited.end(vmid);
+          }
+        }
+        case FORGET -> awaited.forget(vmid);
+        case WAIT -> {}
+      }
+    }
+    if (here && decision == Incoming.Decision.KILL) {
+      awaited.unlock(vmid);
+    }
+  }
+
+  private Incoming.File file(VmId vmid, Mark mark) throws IOException {
+    Optional<VmConfig> here = at.store().read(vmid);
+    if (here.isPresent()) {
+      return MigrationSource.hasLocked(here.get()) ? Incoming.File.GIVEN : Incoming.File.BROUGHT;
+    }
+    boolean released =
+        at.store()
+            .read(mark.other(), vmid)
+            .filter(config -> !MigrationSource.hasLocked(config))
+            .isPresent();
+    return released ? Incoming.File.RELEASED : Incoming.File.ELSEWHERE;
+  }
+}

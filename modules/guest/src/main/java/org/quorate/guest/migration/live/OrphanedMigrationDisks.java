@@ -1,0 +1,107 @@
+package org.quorate.guest.migration.live;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.LoggedProgress;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.diskmove.Leftover;
+import org.quorate.guest.diskmove.Leftover.Whereabouts;
+import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.disks.SourceDiskCleanup;
+import org.quorate.guest.migration.files.MovedDisks.Disk;
+import org.quorate.guest.migration.files.MovedDisks.Move;
+import org.quorate.guest.migration.files.MovedDisks.Side;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Disks of moves that nobody ends any more: carries out what {@link Leftover} decides. */
+record OrphanedMigrationDisks(
+    Workplace at, Cluster cluster, IncomingDisks disks, IncomingQemu awaited) {
+  private static final Logger log = LoggerFactory.getLogger(OrphanedMigrationDisks.class);
+
+  /** Whoever works on the guest goes first. */
+  private static final Duration NO_WAIT = Duration.ZERO;
+
+  /** Looks once; without quorum nobody can say where a guest is. */
+  void look() throws IOException, InterruptedException {
+    if (!cluster.quorate()) {
+      return;
+    }
+    for (VmId vmid : at.moves().all(Side.ARRIVING).keySet()) {
+      alone(vmid, () -> arriving(vmid));
+    }
+    for (Map.Entry<VmId, Move> left : at.moves().all(Side.LEAVING).entrySet()) {
+      alone(left.getKey(), () -> left(left.getKey(), left.getValue()));
+    }
+  }
+
+  private interface Care {
+    void run() throws IOException;
+  }
+
+  private void alone(VmId vmid, Care care) throws InterruptedException {
+    try (GuestLocks.Held held = at.locks().take(vmid, NO_WAIT)) {
+      if (held != null && !at.marks().has(vmid) && at.process(vmid).isEmpty()) {
+        care.run();
+      }
+    } catch (IOException | InvalidInput later) {
+      log.warn("VM {} moved, and a disk is left: {}", vmid, later.getMessage());
+    }
+  }
+
+  private void arriving(VmId vmid) throws IOException {
+    switch (Leftover.arriving(whereabouts(vmid))) {
+      case NAME -> awaited.unlockNow(vmid);
+      case FORGET -> disks.forget(vmid);
+      case FREE -> disks.discard(vmid);
+      case WAIT -> {}
+    }
+  }
+
+  private void left(VmId vmid, Move move) throws IOException {
+    Whereabouts guest = whereabouts(vmid);
+    boolean copied = guest == Whereabouts.AWAY && hasCopies(vmid, move);
+    switch (Leftover.left(copied ? Whereabouts.AWAY_WITH_COPY : guest)) {
+      case NAME, FORGET -> new SourceDiskCleanup(at).keep(vmid);
+      case FREE -> new SourceDiskCleanup(at).free(vmid, new LoggedProgress(vmid));
+      case WAIT -> {}
+    }
+  }
+
+  private Whereabouts whereabouts(VmId vmid) throws IOException {
+    NodeName owner = at.store().everywhere().get(vmid);
+    Optional<VmConfig> config = owner == null ? Optional.empty() : at.store().read(owner, vmid);
+    boolean moving = config.filter(MigrationSource::hasLocked).isPresent();
+    if (at.settings().node().equals(owner)) {
+      return moving ? Whereabouts.HERE_MOVING : Whereabouts.HERE;
+    }
+    return moving ? Whereabouts.AWAY_MOVING : Whereabouts.AWAY;
+  }
+
+  /** Whether the guest is where it went, lacks nothing there, and uses none of what it left. */
+  private boolean hasCopies(VmId vmid, Move move) throws IOException {
+    Optional<VmConfig> there = at.store().read(move.other(), vmid);
+    if (there.isEmpty()) {
+      return false;
+    }
+    Set<VolumeId> named = GuestDisks.named(there.get());
+    for (Disk disk : move.disks()) {
+      if (named.contains(disk.volume())
+          && at.storages().definition(disk.volume().storage()).shared()) {
+        return false;
+      }
+    }
+    return cluster.target(move.other()).obstacles(vmid, false).isEmpty();
+  }
+}

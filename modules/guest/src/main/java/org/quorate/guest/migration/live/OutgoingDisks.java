@@ -1,0 +1,167 @@
+package org.quorate.guest.migration.live;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.TargetStorages;
+import org.quorate.guest.migration.disks.CopiedDisks;
+import org.quorate.guest.migration.disks.SourceDiskCleanup;
+import org.quorate.guest.migration.nodes.DiskRequest;
+import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.replication.source.ReplicaHandOver;
+import org.quorate.guest.replication.source.ReplicatedDisks;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/** Disks that are copied with a running guest that moves to another node. */
+final class OutgoingDisks {
+  private final Workplace at;
+  private final VmId vmid;
+  private final NodeName there;
+  private final Progress progress;
+  private final Blocks blocks;
+  private final ReplicaHandOver replica;
+  private final CopiedDisks copied;
+
+  /** Whether some go by syncing a replica on the target; set by {@link #rooms}. */
+  private boolean replicated;
+
+  /** The options of those that are mirrored; set by {@link #rooms}. */
+  private List<String> mirrored = List.of();
+
+  /** The options of those that are freed here in the end; set by {@link #rooms}. */
+  private Set<String> leaving = Set.of();
+
+  /** Set once, when the stream was told to go on. */
+  private boolean finished;
+
+  OutgoingDisks(
+      Workplace at,
+      VmId vmid,
+      NodeName there,
+      ReplicaHandOver replica,
+      TargetStorages storages,
+      Progress progress) {
+    this.at = at;
+    this.vmid = vmid;
+    this.there = there;
+    this.progress = progress;
+    this.replica = replica;
+    this.copied = new CopiedDisks(at, storages);
+    blocks = at.blocks(vmid);
+  }
+
+  /** What those need that the target makes room for, by their option. */
+  SortedMap<String, DiskRequest> rooms() throws IOException {
+    VmConfig config = at.config(vmid);
+    ReplicatedDisks synced = ReplicatedDisks.forMigration(at, vmid, config, there);
+    replicated = !synced.disks().isEmpty();
+    SortedMap<String, DiskRequest> rooms = copied.except(synced.keys(config)).rooms(vmid, config);
+    leaving = rooms.keySet();
+    mirrored =
+        Drive.in(config.values()).stream()
+            .filter(drive -> rooms.containsKey(drive.key()) && !drive.cdrom() && !isTpm(drive))
+            .map(Drive::key)
+            .toList();
+    return rooms;
+  }
+
+  private static boolean isTpm(Drive drive) {
+    return drive.bus() == Drive.Bus.TPMSTATE;
+  }
+
+  /** Whether {@link #copy} has anything to do. */
+  boolean needsMirrors() {
+    return !replicated || !mirrored.isEmpty();
+  }
+
+  /** Prepares the last sync of the replicated ones. */
+  void prepareSync(BooleanSupplier alive) throws IOException, InterruptedException {
+    if (replicated) {
+      replica.prepare(alive, !mirrored.isEmpty());
+    }
+  }
+
+  /**
+   * Copies them; they stay equal then. A TPM's state comes with the guest's memory, and
+   * cloud-init's drive is written by the target itself.
+   *
+   * @param alive whether the target still answers
+   */
+  void copy(Mirrors.Peer peer, long bytesPerSecond, BooleanSupplier alive)
+      throws IOException, InterruptedException {
+    try (TlsDirectory identity = at.identity();
+        QmpClient qmp = at.qmp(vmid)) {
+      identity.offer(qmp, Mirrors.TLS, "client");
+    }
+    for (String key : mirrored) {
+      progress.line(key + ": copying to node '" + there + "' (NBD, TLS)");
+      new Mirrors(blocks).start(key, peer, bytesPerSecond, alive, DiskCopy.percent(key, progress));
+    }
+    progress.line("all disks are equal on both nodes");
+  }
+
+  /**
+   * Gives them their last blocks while the guest stands still, and lets its stream go on.
+   *
+   * @return false when the target fell silent before
+   */
+  boolean finish(BooleanSupplier alive) throws IOException, InterruptedException {
+    if (finished) { // QEMU needs a moment to go on, and says until then that it waits
+      return true;
+    }
+    if (needsMirrors() && !new Mirrors(blocks).finish(alive)) {
+      return false;
+    }
+    if (replicated) {
+      replica.finish(alive, true);
+    }
+    blocks.execute("migrate-continue", Map.of("state", "pre-switchover"));
+    finished = true;
+    return true;
+  }
+
+  /** Their copies are whole, and the guest is about to be given away. */
+  void note(Migration migration) throws IOException {
+    if (!leaving.isEmpty()) {
+      new SourceDiskCleanup(at).note(migration, there, at.config(vmid), leaving);
+    }
+  }
+
+  /** The guest runs on the target: the replicated ones here become its replica. */
+  void keepReplica() throws IOException {
+    if (replica.keepAsReplica()) {
+      progress.line("the VM's replicated disks on this node are its replica now");
+    }
+  }
+
+  /** Frees the others. */
+  void free() throws IOException {
+    new SourceDiskCleanup(at).free(vmid, progress);
+  }
+
+  /** Ends the copies: the guest stays. */
+  void release() throws InterruptedException {
+    try {
+      new SourceDiskCleanup(at).keep(vmid);
+      if (at.process(vmid).isPresent()) {
+        new Mirrors(blocks).release();
+      }
+      replica.release();
+    } catch (IOException left) {
+      progress.warn("a disk is still being copied: " + left.getMessage());
+    }
+  }
+}

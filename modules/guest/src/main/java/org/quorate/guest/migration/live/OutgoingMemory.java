@@ -1,0 +1,340 @@
+package org.quorate.guest.migration.live;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.migration.Answer;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.nodes.StreamAddress;
+import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.migration.qmp.SendingQemu;
+import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.qmp.QmpException;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/** The memory of a running guest that moves to another node: what its QEMU here is told. */
+final class OutgoingMemory {
+  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration LINE_EVERY = Duration.ofSeconds(1);
+
+  /** QEMU serves one connection at a time: others get their turn after so many looks. */
+  private static final int LOOKS = 40;
+
+  /** In which a guest that changes little of its memory has sent nearly all of it. */
+  private static final int FIRST_ROUNDS = 3;
+
+  /** After a stream that broke QEMU needs a moment to let the guest run on. */
+  private static final int RECOVERY_LOOKS = 100;
+
+  private final Workplace at;
+  private final Migration migration;
+  private final VmId vmid;
+  private final NodeName there;
+  private final Target target;
+  private final TargetHeartbeat contact;
+  private final MigrationOptions terms;
+  private final Progress progress;
+  private final OutgoingDisks disks;
+  private final Runnable standsStill;
+
+  /** When the last line about the stream was written. */
+  private long lineNanos;
+
+  /** How long the guest may stand still by now. */
+  private int downtimeMs;
+
+  /** Set once, when post-copy was asked for: QEMU cannot take that back. */
+  private boolean goesOver;
+
+  /**
+   * @param standsStill told when the guest does and only the last of its memory is on its way
+   */
+  OutgoingMemory(
+      Workplace at,
+      Migration migration,
+      NodeName there,
+      Target target,
+      TargetHeartbeat contact,
+      MigrationOptions terms,
+      Progress progress,
+      OutgoingDisks disks,
+      Runnable standsStill) {
+    this.at = at;
+    this.migration = migration;
+    this.vmid = migration.vmid();
+    this.there = there;
+    this.target = target;
+    this.contact = contact;
+    this.terms = terms;
+    this.progress = progress;
+    this.disks = disks;
+    this.standsStill = standsStill;
+    this.downtimeMs = terms.firstDowntimeMs();
+  }
+
+  /** What the target is asked for. */
+  StreamOptions streamOptions() throws InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      return terms.stream().offeringMultifd(new SendingQemu(qmp).canUseMultifd());
+    } catch (IOException silent) {
+      return terms.stream(); // prepare() reports a QEMU that does not answer
+    }
+  }
+
+  /** Tells QEMU all but where to: that takes its time too, which the target needs anyway. */
+  StageResult prepare() throws InterruptedException {
+    return prepare(terms.encrypted());
+  }
+
+  private StageResult prepare(boolean encrypted) throws InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      SendingQemu qemu = new SendingQemu(qmp);
+      if (!encrypted) {
+        qemu.prepare(there, Optional.empty(), terms);
+        return StageResult.of(Answer.DONE);
+      }
+      try (TlsDirectory identity = at.identity()) {
+        qemu.prepare(there, Optional.of(identity), terms);
+      }
+      return StageResult.of(Answer.DONE);
+    } catch (IOException no) {
+      return new StageResult(Answer.NOT_DONE, "QEMU cannot send: " + no.getMessage());
+    }
+  }
+
+  /** Begins to send it, after the disks that only this node has were copied. */
+  StageResult send(StreamAddress to) throws InterruptedException {
+    String how = to.encrypted() ? " (TLS)" : " (not encrypted)";
+    progress.line("starting online/live migration on " + to.uri() + how);
+    if (to.multifd()) {
+      progress.line("the memory is sent on several connections (multifd)");
+    }
+    if (to.encrypted() && !terms.encrypted()) { // a node of an earlier release always encrypts
+      StageResult again = prepare(true);
+      if (again.answer() != Answer.DONE) {
+        return again;
+      }
+    }
+    progress.line("migration downtime limit: " + terms.downtimeMs() + " ms");
+    if (terms.bytesPerSecond() > 0) {
+      progress.line("migration speed limit: " + terms.bytesPerSecond() / 1024 + " KiB/s");
+    }
+    if (terms.localDisks()) {
+      StageResult copied = copyDisks(to);
+      if (copied.answer() != Answer.DONE) {
+        return copied;
+      }
+    }
+    try (QmpClient qmp = at.qmp(vmid)) {
+      new SendingQemu(qmp).send(to);
+      return StageResult.of(Answer.DONE);
+    } catch (QmpException no) {
+      return new StageResult(Answer.NOT_DONE, "QEMU refused: " + no.getMessage());
+    } catch (IOException unknown) {
+      return silent(unknown);
+    }
+  }
+
+  /** Nothing was sent yet: when this fails, the guest never stopped. */
+  private StageResult copyDisks(StreamAddress to) throws InterruptedException {
+    try {
+      if (disks.needsMirrors()) {
+        disks.copy(
+            new Mirrors.Peer(
+                to.address(),
+                target.openDisks(migration),
+                there.value(),
+                target.zeroedDisks(migration)),
+            terms.bytesPerSecond(),
+            () -> !contact.isSilent(false));
+      }
+      disks.prepareSync(() -> !contact.isSilent(false));
+      return StageResult.of(Answer.DONE);
+    } catch (IOException | Refused | InvalidInput failed) {
+      return failed("the disks could not be copied: ", failed, Answer.NOT_DONE);
+    }
+  }
+
+  /** The guest stands still: its disks get their last blocks, then it may go. */
+  private StageResult finishDisks() throws InterruptedException {
+    try {
+      return disks.finish(() -> !contact.isSilent(true))
+          ? StageResult.of(Answer.GOING_ON)
+          : new StageResult(Answer.SILENT, "node '" + there + "' does not answer any more");
+    } catch (IOException failed) {
+      return failed("the disks could not be finished: ", failed, Answer.SILENT);
+    }
+  }
+
+  private StageResult failed(String what, Exception reason, Answer answer) {
+    StageResult reply = silent(new IOException(what + reason.getMessage(), reason));
+    return reply.answer() == Answer.ENDED ? reply : new StageResult(answer, reply.why());
+  }
+
+  /** Looks at the stream for a moment, and finishes the disks when it waits for them. */
+  StageResult watch() throws InterruptedException {
+    StageResult reply = watchStream();
+    return reply.answer() == Answer.HERE ? finishDisks() : reply;
+  }
+
+  /** {@link Answer#HERE} when the stream waits for the disks. */
+  private StageResult watchStream() throws InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      SendingQemu qemu = new SendingQemu(qmp);
+      for (int look = 0; look < LOOKS; look++) {
+        Transfer transfer = qemu.transfer();
+        if (transfer.waitsForDisks()) {
+          return StageResult.of(Answer.HERE);
+        }
+        switch (transfer.sending()) {
+          case ACTIVE -> {
+            show(transfer, qemu);
+            if (terms.postCopy() && transfer.rounds() > 1 && !goesOver) {
+              progress.line("post-copy: the VM goes over, and the rest of its memory follows");
+              goesOver = true;
+              qemu.startPostCopy();
+            }
+            if (silent(qemu)) {
+              return new StageResult(
+                  Answer.SILENT, "node '" + there + "' does not answer any more");
+            }
+          }
+          case COMPLETED -> {
+            progress.line(transfer.summary());
+            progress.line("migration status: " + transfer.status());
+            return StageResult.of(Answer.DONE);
+          }
+          case NONE, FAILED, ENDED -> {
+            String why = transfer.error().isEmpty() ? transfer.status() : transfer.error();
+            return new StageResult(Answer.NOT_DONE, "the stream ended: " + why);
+          }
+        }
+        // With disks to finish it stands still for longer than its target is to wait.
+        if (qemu.awaitChange(POLL) && !terms.localDisks()) {
+          standsStill.run();
+        }
+      }
+      return StageResult.of(Answer.GOING_ON);
+    } catch (IOException unknown) {
+      Thread.sleep(POLL);
+      return silent(unknown);
+    }
+  }
+
+  private boolean silent(SendingQemu qemu) throws IOException, InterruptedException {
+    // A word that is young enough for the commit is young enough for the stream.
+    if (!contact.isSilent(true)) {
+      return false;
+    }
+    return contact.isSilent(!qemu.state().equals("running"));
+  }
+
+  private void show(Transfer transfer, SendingQemu qemu) throws IOException, InterruptedException {
+    if (System.nanoTime() - lineNanos >= LINE_EVERY.toNanos()) {
+      lineNanos = System.nanoTime();
+      progress.line(transfer.line());
+    }
+    int allowed =
+        transfer.rounds() > FIRST_ROUNDS
+            ? terms.downtimeMs(transfer.rounds())
+            : terms.firstDowntimeMs();
+    if (allowed > downtimeMs) {
+      downtimeMs = allowed;
+      if (allowed > terms.downtimeMs()) {
+        progress.line(
+            "the VM changes its memory fast: migration downtime limit: " + allowed + " ms");
+      }
+      qemu.downtime(allowed);
+    }
+  }
+
+  /** Ends the stream, unless everything has arrived. */
+  StageResult cancel() throws InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      SendingQemu qemu = new SendingQemu(qmp);
+      if (!goesOver) {
+        qemu.cancel();
+      }
+      for (int look = 0; look < LOOKS; look++) {
+        Transfer transfer = qemu.transfer();
+        switch (transfer.sending()) {
+          case ACTIVE -> {
+            if (look > 0 && transfer.status().equals("cancelling")) {
+              qemu.disconnect();
+            }
+            Thread.sleep(POLL);
+          }
+          case COMPLETED -> {
+            return StageResult.of(Answer.DONE);
+          }
+          case NONE, FAILED, ENDED -> {
+            return StageResult.of(Answer.NOT_DONE);
+          }
+        }
+      }
+      return StageResult.of(Answer.GOING_ON);
+    } catch (IOException unknown) {
+      Thread.sleep(POLL);
+      return silent(unknown);
+    }
+  }
+
+  /** Whether the guest runs on after its stream ended. */
+  StageResult check() throws InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      SendingQemu qemu = new SendingQemu(qmp);
+      for (int look = 0; look < RECOVERY_LOOKS; look++) {
+        if (qemu.state().equals("running")) {
+          return StageResult.of(Answer.DONE);
+        }
+        Thread.sleep(POLL);
+      }
+      return StageResult.of(Answer.NOT_DONE);
+    } catch (IOException unknown) {
+      Thread.sleep(RETRY);
+      return silent(unknown);
+    }
+  }
+
+  /** Lets the guest run on here. */
+  StageResult goOn() throws InterruptedException {
+    progress.line("VM " + vmid + " goes on on this node");
+    try (QmpClient qmp = at.qmp(vmid)) {
+      SendingQemu qemu = new SendingQemu(qmp);
+      if (!qemu.state().equals("running")) {
+        qemu.run();
+      }
+      return StageResult.of(Answer.DONE);
+    } catch (QmpException no) {
+      progress.line("it cannot yet: " + no.getMessage());
+      Thread.sleep(RETRY);
+      return new StageResult(Answer.NOT_DONE, String.valueOf(no.getMessage()));
+    } catch (IOException unknown) {
+      Thread.sleep(RETRY);
+      return silent(unknown);
+    }
+  }
+
+  /** What it means that somebody did not answer: the guest may have ended meanwhile. */
+  StageResult silent(IOException why) {
+    try {
+      if (at.process(vmid).isEmpty()) {
+        return new StageResult(Answer.ENDED, "the VM ended during the migration");
+      }
+    } catch (IOException unreadable) {
+      why.addSuppressed(unreadable);
+    }
+    return new StageResult(Answer.UNKNOWN, String.valueOf(why.getMessage()));
+  }
+}

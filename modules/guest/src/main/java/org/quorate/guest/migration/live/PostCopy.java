@@ -1,0 +1,73 @@
+package org.quorate.guest.migration.live;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.guest.migration.Answer;
+import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.qmp.ReceivingQemu;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.VmId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Post-copy: the memory that follows a guest which has gone over. Until all of it is there each
+ * QEMU has a part of the guest; when their connection ends neither can go on, and both are ended.
+ */
+record PostCopy(Workplace at, VmId vmid) {
+  private static final Logger log = LoggerFactory.getLogger(PostCopy.class);
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final String LOST =
+      "the connection ended during post-copy and the VM's memory is lost: start it again";
+
+  /** On the source: why neither QEMU may be ended as usual; empty when nothing follows any more. */
+  Optional<StageResult> pending() throws InterruptedException {
+    try {
+      if (at.process(vmid).isEmpty()) {
+        return Optional.empty();
+      }
+      String status = status();
+      if (status.equals(Transfer.TORN)) {
+        var left = at.kill(vmid);
+        return Optional.of(new StageResult(Answer.ENDED, LOST));
+      }
+      if (!status.equals(Transfer.FOLLOWING)) {
+        return Optional.empty();
+      }
+    } catch (IOException silent) {
+      log.debug("VM {}: {}", vmid, silent.getMessage());
+    }
+    Thread.sleep(POLL);
+    return Optional.of(StageResult.of(Answer.GOING_ON));
+  }
+
+  /** On the target: returns when all of it is here, or the guest has ended. */
+  void awaitArrival(QemuProcess process) {
+    try {
+      while (!process.awaitEnd(POLL)) {
+        try {
+          String status = status();
+          if (status.equals(Transfer.TORN)) {
+            log.warn("VM {}: {}", vmid, LOST);
+            process.kill();
+          } else if (!status.equals(Transfer.FOLLOWING)) {
+            return;
+          }
+        } catch (IOException silent) { // QEMU itself may wait for a page
+          log.debug("VM {}: {}", vmid, silent.getMessage());
+        }
+      }
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private String status() throws IOException, InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      return new ReceivingQemu(qmp).stream();
+    }
+  }
+}

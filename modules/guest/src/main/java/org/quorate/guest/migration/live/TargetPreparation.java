@@ -1,0 +1,194 @@
+package org.quorate.guest.migration.live;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.cloudinit.CloudInit;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lifecycle.GuestStart;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.files.Marks.Mark;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.DiskRequest;
+import org.quorate.guest.migration.nodes.Network;
+import org.quorate.guest.migration.nodes.StreamAddress;
+import org.quorate.guest.migration.qmp.ReceivingQemu;
+import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes this node ready for a guest that still runs on another one: its disks and its QEMU. */
+public final class TargetPreparation {
+  private static final Logger log = LoggerFactory.getLogger(TargetPreparation.class);
+
+  /** Who hears the source from now on. */
+  interface Expected {
+    void hear(MigrationId id) throws IOException;
+  }
+
+  private final Workplace at;
+  private final GuestStart start;
+  private final Cluster cluster;
+  private final IncomingDisks disks;
+  private final IncomingQemu awaited;
+  private final Expected expected;
+
+  /**
+   * @param expected told of each migration whose QEMU waits, before its source hears of it
+   */
+  TargetPreparation(
+      Workplace at,
+      GuestStart start,
+      Cluster cluster,
+      IncomingDisks disks,
+      IncomingQemu awaited,
+      Expected expected) {
+    this.at = at;
+    this.start = start;
+    this.cluster = cluster;
+    this.disks = disks;
+    this.awaited = awaited;
+    this.expected = expected;
+  }
+
+  /** The configuration of a guest that its source sends here. */
+  private VmConfig leaving(Migration migration) throws IOException {
+    VmId vmid = migration.vmid();
+    VmConfig config =
+        at.store()
+            .read(migration.source(), vmid)
+            .orElseThrow(
+                () -> new Refused("VM " + vmid + " is not on node '" + migration.source() + "'"));
+    if (migration.source().equals(at.settings().node())
+        || config.get("lock").filter(MigrationSource.LOCK::equals).isEmpty()) {
+      throw new Refused("VM " + vmid + " is not being migrated from '" + migration.source() + "'");
+    }
+    return config;
+  }
+
+  /** Makes empty disks for those that only the source has. */
+  void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+      throws IOException, InterruptedException {
+    VmId vmid = migration.vmid();
+    VmConfig config = leaving(migration);
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      awaited.endFormer(vmid);
+      disks.makeRoom(migration, config, rooms);
+      if (disks.in(vmid, migration.id(), config).stream().anyMatch(Drive::isSeed)) {
+        new CloudInit(at).write(vmid, disks.named(vmid, migration.id(), config));
+      }
+    }
+  }
+
+  /** Lets the source write to them; the port. */
+  int openDisks(Migration migration) throws IOException, InterruptedException {
+    VmId vmid = migration.vmid();
+    VmConfig config = leaving(migration);
+    Optional<Mark> mark = at.marks().incoming(vmid);
+    if (mark.isEmpty()) {
+      return disks.open(migration, config, address(at, cluster, Optional.empty()));
+    }
+    if (!mark.get().id().equals(migration.id())) {
+      throw new Refused("no such migration");
+    }
+    try (TlsDirectory identity = at.identity();
+        QmpClient qmp = at.qmp(vmid)) {
+      identity.offer(qmp, Mirrors.TLS, "server");
+      int port =
+          new ReceivingQemu(qmp)
+              .openDisks(
+                  Mirrors.TLS,
+                  disks.in(vmid, migration.id(), config).stream()
+                      .filter(drive -> drive.bus() != Drive.Bus.TPMSTATE && !drive.cdrom())
+                      .map(Drive::key)
+                      .toList());
+      at.blocks(vmid).answerAtOnce(port);
+      return port;
+    }
+  }
+
+  /** Starts a QEMU that waits for the guest's state; when this fails, none is left. */
+  StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
+      throws IOException, InterruptedException {
+    VmId vmid = migration.vmid();
+    VmConfig config = disks.named(vmid, migration.id(), leaving(migration));
+    String address = address(at, cluster, options.network());
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      awaited.endFormer(vmid);
+      Mark mark = new Mark(migration.source(), migration.id());
+      boolean listens = false;
+      try {
+        QemuProcess process =
+            start.await(vmid, config, hardware, () -> at.marks().writeIncoming(vmid, mark));
+        expected.hear(migration.id());
+        awaited.expect(vmid, options);
+        StreamAddress streamAddress = listen(vmid, address, options);
+        at.blocks(vmid).answerAtOnce(streamAddress.port());
+        listens = true;
+        log.info(
+            "VM {} is awaited from {} on {} by pid {}",
+            vmid,
+            migration.source(),
+            streamAddress.uri(),
+            process.pid());
+        return streamAddress;
+      } finally {
+        if (!listens) {
+          start.undo(vmid);
+        }
+      }
+    }
+  }
+
+  private StreamAddress listen(VmId vmid, String address, StreamOptions options)
+      throws IOException, InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      ReceivingQemu qemu = new ReceivingQemu(qmp);
+      if (!options.encrypted()) {
+        return qemu.listen(address, Optional.empty(), options);
+      }
+      try (TlsDirectory identity = at.identity()) {
+        return qemu.listen(address, Optional.of(identity), options);
+      }
+    }
+  }
+
+  /** This node's in the network that is wanted, or in the cluster's. */
+  public static String address(Workplace at, Cluster cluster, Optional<String> network)
+      throws IOException {
+    if (network.isEmpty()) {
+      return cluster
+          .address(at.settings().node())
+          .orElseThrow(() -> new Refused("this node's address in the cluster is not known"));
+    }
+    Network wanted = Network.parse(network.get());
+    return NetworkInterface.networkInterfaces()
+        .flatMap(NetworkInterface::inetAddresses)
+        .filter(wanted::contains)
+        .map(InetAddress::getHostAddress)
+        .map(text -> text.replaceFirst("%.*", ""))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new Refused(
+                    "node '"
+                        + at.settings().node()
+                        + "' has no address in the migration network '"
+                        + wanted
+                        + "'"));
+  }
+}

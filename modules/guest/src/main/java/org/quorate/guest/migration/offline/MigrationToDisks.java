@@ -1,0 +1,246 @@
+package org.quorate.guest.migration.offline;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.check.MigrationPreconditions;
+import org.quorate.guest.migration.disks.CopiedDisks;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.FoundVolume;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.snapshot.LostSnapshots;
+import org.quorate.guest.start.StartObstacle;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeProbe;
+
+/**
+ * Moves a stopped guest whose node lacks some of its local disks to the node that has them, as
+ * after its configuration was moved without them. Local disks that are here are copied as usual.
+ *
+ * <p>A volume of the same name may hold old data. One that is known to be a copy is refused; any
+ * other is described in the task, for an administrator to judge.
+ *
+ * @param forHa whether the HA manager asks, which cannot judge that
+ */
+public record MigrationToDisks(
+    Workplace at, MigrationPreconditions conditions, Cluster cluster, boolean forHa) {
+  /** A person waits, and a local storage that takes longer counts as having the disk. */
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** Block storages round a volume up, at most to an extent of LVM's default size. */
+  private static final long ROUNDING_BYTES = 4 << 20;
+
+  /**
+   * Call with the guest's lock held.
+   *
+   * @return false if this node has all of the guest's disks: then nothing was done
+   * @throws Refused if the target lacks one of the missing disks too, or has only a copy of it
+   */
+  boolean run(
+      VmId vmid, VmConfig config, NodeName target, MigrationOptions terms, Progress progress)
+      throws IOException, InterruptedException {
+    Set<VolumeId> local = local(vmid, config);
+    Set<VolumeId> absent = absent(local);
+    List<Drive> away =
+        Drive.in(config.values()).stream()
+            .filter(drive -> drive.volume().filter(absent::contains).isPresent())
+            .toList();
+    List<Drive> disks = away.stream().filter(drive -> !drive.cdrom()).toList();
+    if (disks.isEmpty() || conditions.syncsReplica(vmid, config, target)) {
+      return false;
+    }
+    if (forHa) {
+      throw new Refused(
+          ("cannot migrate VM %s: disk %s ('%s') is not on node '%s', and HA does not take a volume"
+                  + " of that name on another node for it. Mount its storage here, or run"
+                  + " 'ha-manager set vm:%s --state ignored' and migrate the VM to the node that"
+                  + " has the disk")
+              .formatted(
+                  vmid,
+                  disks.getFirst().key(),
+                  disks.getFirst().volume().orElseThrow(),
+                  at.settings().node(),
+                  vmid));
+    }
+    requireOnTarget(vmid, disks, target);
+    List<String> taken = new ArrayList<>();
+    for (Drive disk : disks) {
+      taken.add(describe(disk, target, requireOriginal(vmid, disk, target)));
+    }
+    local.removeAll(absent);
+    boolean copies = !local.stream().allMatch(Drive::isSeedVolume);
+    VmConfig rest = without(config, copies ? absent : union(absent, local), !copies);
+    if (copies && terms.localDisks()) {
+      conditions.requireCopiedDisks(vmid, rest, target, terms.storages());
+    } else {
+      conditions.requireReachableDisks(vmid, rest, target);
+    }
+    taken.forEach(progress::line);
+    warnOfMounts(disks, progress);
+    if (copies) {
+      Set<String> keys = away.stream().map(Drive::key).collect(Collectors.toSet());
+      new OfflineDiskCopy(at, cluster, new CopiedDisks(at, terms.storages(), keys), terms)
+          .run(vmid, config, target, progress);
+    } else {
+      for (VolumeId seed : local) { // a failed start made it, and the next start makes it again
+        at.storages().freeReplaced(seed, vmid);
+      }
+      at.store().handOver(vmid, target);
+      at.tidy(vmid);
+    }
+    return true;
+  }
+
+  private Set<VolumeId> local(VmId vmid, VmConfig config) throws IOException {
+    StorageConfig storages = at.storages().config();
+    Set<VolumeId> local = new HashSet<>(GuestDisks.owned(vmid, LostSnapshots.without(config)));
+    local.removeIf(volume -> storages.storage(volume.storage()).filter(s -> !s.shared()).isEmpty());
+    return local;
+  }
+
+  /** Those that this node certainly lacks; a storage that is only down may well have its disks. */
+  private Set<VolumeId> absent(Set<VolumeId> local) throws IOException, InterruptedException {
+    StorageConfig storages = at.storages().config();
+    Map<VolumeId, VolumeProbe.Access> asked = new HashMap<>();
+    local.forEach(volume -> asked.put(volume, VolumeProbe.Access.READ));
+    Set<VolumeId> absent = new HashSet<>();
+    for (var probed : at.storages().probe().probeAfresh(asked, LIMIT).entrySet()) {
+      var nodes = storages.storage(probed.getKey().storage()).orElseThrow().nodes();
+      boolean notForThisNode = !nodes.isEmpty() && !nodes.contains(at.settings().node());
+      if (notForThisNode || probed.getValue().state() == VolumeProbe.State.MISSING) {
+        absent.add(probed.getKey());
+      }
+    }
+    return absent;
+  }
+
+  private void requireOnTarget(VmId vmid, List<Drive> disks, NodeName target) throws IOException {
+    List<StartObstacle> obstacles = cluster.target(target).startObstacles(vmid);
+    for (Drive disk : disks) {
+      VolumeId volume = disk.volume().orElseThrow();
+      for (StartObstacle obstacle : obstacles) {
+        if (obstacle.concerns(volume)) {
+          String there =
+              obstacle.kind() == StartObstacle.Kind.VOLUME
+                  ? "nor on node '" + target + "'"
+                  : "and on node '" + target + "' " + obstacle.text();
+          throw new Refused(
+              ("cannot migrate VM %s: disk %s ('%s') is not on node '%s', %s. Migrate the VM to the"
+                      + " node that has the disk, or detach it with 'qm set %s --delete %s'")
+                  .formatted(
+                      vmid, disk.key(), volume, at.settings().node(), there, vmid, disk.key()));
+        }
+      }
+    }
+  }
+
+  private FoundVolume requireOriginal(VmId vmid, Drive disk, NodeName target) throws IOException {
+    VolumeId volume = disk.volume().orElseThrow();
+    String subject =
+        "cannot migrate VM %s: disk %s ('%s') is not on node '%s', "
+            .formatted(vmid, disk.key(), volume, at.settings().node());
+    String remedy =
+        ". Check that storage '%s' is mounted here, or migrate the VM to the node that has the disk"
+            .formatted(volume.storage());
+    FoundVolume found =
+        cluster
+            .target(target)
+            .findVolume(vmid, volume)
+            .orElseThrow(() -> new Refused(subject + "nor on node '" + target + "'" + remedy));
+    String there = subject + "and the volume of that name on node '" + target + "' ";
+    if (found.copy().isPresent()) {
+      throw new Refused(there + "is " + found.copy().get() + ", which may hold old data" + remedy);
+    }
+    Optional<DiskSize> size = disk.properties().get("size").map(DiskSize::parse);
+    // The size of firmware state is nominal.
+    boolean nominal = disk.key().matches("efidisk0|tpmstate0");
+    if (size.isPresent() && !nominal && !hasSize(volume, found, size.get())) {
+      throw new Refused(there + "has size " + found.size() + " instead of " + size.get() + remedy);
+    }
+    return found;
+  }
+
+  private boolean hasSize(VolumeId volume, FoundVolume found, DiskSize size) throws IOException {
+    boolean file = storage(volume).isDirectory();
+    long excess = found.size().bytes() - size.bytes();
+    return excess == 0 || (!file && excess > 0 && excess < ROUNDING_BYTES);
+  }
+
+  private static String describe(Drive disk, NodeName target, FoundVolume found) {
+    return ("%s: '%s' is on node '%s' and not on this one: it is not copied, and the VM continues"
+            + " on that volume (size %s, last change %s)")
+        .formatted(
+            disk.key(),
+            disk.volume().orElseThrow(),
+            target,
+            found.size(),
+            found
+                .changed()
+                .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
+                .orElse("not recorded by its storage"));
+  }
+
+  /** An empty mount point cannot be told from a storage without the disk. */
+  private void warnOfMounts(List<Drive> disks, Progress progress) throws IOException {
+    Set<String> unsure = new TreeSet<>();
+    for (Drive disk : disks) {
+      StorageDefinition storage = storage(disk.volume().orElseThrow());
+      if (storage.isDirectory()
+          && storage.refusal(at.settings().node()).isEmpty()
+          && storage.option("is_mountpoint").filter(value -> !Flag.isOff(value)).isEmpty()) {
+        unsure.add(storage.id().toString());
+      }
+    }
+    for (String storage : unsure) {
+      // A line and no warning of the task: clients take a task with warnings for one that failed.
+      progress.line(
+          ("WARN: storage '%s' has no 'is_mountpoint'. If it is only unmounted on node '%s', the"
+                  + " VM's current data is there: check the last change before you start the VM")
+              .formatted(storage, at.settings().node()));
+    }
+  }
+
+  private StorageDefinition storage(VolumeId volume) throws IOException {
+    return at.storages().config().storage(volume.storage()).orElseThrow();
+  }
+
+  private static Set<VolumeId> union(Set<VolumeId> one, Set<VolumeId> other) {
+    return Stream.concat(one.stream(), other.stream()).collect(Collectors.toSet());
+  }
+
+  /** What is left to check when these volumes need no transport, nor the snapshots in them. */
+  private static VmConfig without(VmConfig config, Set<VolumeId> volumes, boolean snapshots) {
+    VmConfig rest = config;
+    for (Map.Entry<String, String> option : config.values().entrySet()) {
+      if (GuestDisks.volumeOf(option.getValue()).filter(volumes::contains).isPresent()) {
+        rest = rest.without(option.getKey());
+      }
+    }
+    for (String name : snapshots ? config.snapshots() : List.<String>of()) {
+      rest = rest.withoutSnapshot(name);
+    }
+    return rest;
+  }
+}

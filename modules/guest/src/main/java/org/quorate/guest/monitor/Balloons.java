@@ -1,0 +1,105 @@
+package org.quorate.guest.monitor;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.guest.balloon.FairMemory;
+import org.quorate.guest.config.Memory;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Memory that guests lend to a host that is short of it. */
+final class Balloons {
+  private static final Logger LOG = LoggerFactory.getLogger(Balloons.class);
+  private static final Pattern TOTAL = Pattern.compile("(?m)^MemTotal:\\s*([0-9]{1,15}) kB");
+  private static final int SHARES = 1000;
+  private static final int PERCENT = 100;
+
+  private final Workplace at;
+
+  /** Guests that have all of theirs as far as is known: asked again when the host is short. */
+  private final Set<VmId> whole = new HashSet<>();
+
+  Balloons(Workplace at) {
+    this.at = at;
+  }
+
+  /** One look at the host and at the guests that lend. */
+  synchronized void look(int target) throws IOException, InterruptedException {
+    String meminfo = ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo"));
+    Matcher total = TOTAL.matcher(meminfo);
+    if (!total.find()) {
+      return;
+    }
+    long mebibytes = Long.parseLong(total.group(1)) / 1024;
+    long used = mebibytes - LaunchPlanner.freeMebibytes(meminfo);
+    if (used * PERCENT > mebibytes * target) {
+      whole.clear();
+    }
+    Set<VmId> started = at.started();
+    whole.retainAll(started);
+    List<FairMemory.Guest> guests = new ArrayList<>();
+    for (VmId vmid : started) {
+      if (!whole.contains(vmid)) {
+        lender(vmid).ifPresentOrElse(guests::add, () -> whole.add(vmid));
+      }
+    }
+    Map<VmId, Long> changes = FairMemory.divide(mebibytes << 20, used << 20, target, guests);
+    for (Map.Entry<VmId, Long> change : changes.entrySet()) {
+      try (QmpClient qmp = at.qmp(change.getKey())) {
+        new ChangingQemu(qmp).balloon(change.getValue());
+      } catch (IOException ended) {
+        LOG.debug("VM {} does not hear of its memory", change.getKey(), ended);
+      }
+    }
+    for (FairMemory.Guest guest : guests) {
+      if (guest.now() >= guest.most() && !changes.containsKey(guest.vmid())) {
+        whole.add(guest.vmid());
+      }
+    }
+  }
+
+  /** A guest that can do with less than all of its memory. */
+  private Optional<FairMemory.Guest> lender(VmId vmid) throws InterruptedException {
+    try {
+      Optional<VmConfig> config = at.store().read(vmid);
+      long most =
+          config.flatMap(c -> c.get("memory")).map(Memory::parse).orElse(Memory.DEFAULT).bytes();
+      long least = number(config, "balloon", 0) << 20;
+      int shares = (int) number(config, "shares", SHARES);
+      if (least <= 0 || least >= most || shares == 0 || at.marks().incoming(vmid).isPresent()) {
+        return Optional.empty();
+      }
+      try (QmpClient qmp = at.qmp(vmid)) {
+        long now = qmp.execute("query-balloon", Workplace.QMP_LIMIT).path("actual").asLong(most);
+        return Optional.of(
+            new FairMemory.Guest(vmid, least, most, Math.clamp(now, least, most), shares));
+      }
+    } catch (IOException | InvalidInput notNow) {
+      return Optional.empty();
+    }
+  }
+
+  private static long number(Optional<VmConfig> config, String key, long fallback) {
+    return config
+        .flatMap(c -> c.get(key))
+        .filter(text -> text.matches("[0-9]{1,8}"))
+        .map(Long::parseLong)
+        .orElse(fallback);
+  }
+}

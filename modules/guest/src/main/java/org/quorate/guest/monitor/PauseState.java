@@ -1,0 +1,40 @@
+package org.quorate.guest.monitor;
+
+import java.util.Set;
+import org.quorate.model.VmId;
+
+/**
+ * A guest whose QEMU lives and does not execute it.
+ *
+ * @param state QEMU's run state: {@code paused}, {@code io-error}, … (QMP reference, RunState)
+ * @param reason a clause for the administrator, with the remedy
+ */
+public record PauseState(String state, String reason) {
+  static final String IO_ERROR = "io-error";
+
+  /** States that only a reset or a stop ends. */
+  public static final Set<String> DEAD = Set.of("guest-panicked", "internal-error", "shutdown");
+
+  /** Whether nobody asked for it. */
+  public boolean isFault() {
+    return state.equals(IO_ERROR) || state.equals("watchdog") || DEAD.contains(state);
+  }
+
+  /** Any state but {@code running} and {@link #IO_ERROR}, whose cause has to be looked up. */
+  public static PauseState of(VmId vmid, String state) {
+    String resume = ": 'qm resume " + vmid + "' continues it";
+    String restart = ": stop it and start it again";
+    return new PauseState(
+        state,
+        switch (state) {
+          case "paused" -> "paused" + resume;
+          case "prelaunch" -> "its processors have not been started" + resume;
+          case "suspended" -> "the guest has suspended itself to RAM" + resume;
+          case "watchdog" -> "paused by its watchdog" + resume;
+          case "guest-panicked" -> "the guest's kernel has panicked" + restart;
+          case "internal-error" -> "QEMU has halted it after an internal error" + restart;
+          case "shutdown" -> "the guest has shut down and its QEMU has not ended" + restart;
+          default -> "QEMU does not execute it, its state is '" + state + "'";
+        });
+  }
+}

@@ -1,0 +1,285 @@
+package org.quorate.guest.monitor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.backup.Backups;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeProbe;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Knows which of this node's guests are paused or halted and why, and resumes those that an I/O
+ * error has paused once their storage works again. QEMU then repeats the failed request, and pauses
+ * the guest again if it still fails: a resume that comes too early loses nothing.
+ */
+public final class PauseTracker {
+  private static final Logger log = LoggerFactory.getLogger(PauseTracker.class);
+
+  /** QEMU and a storage answer at once, or hang. */
+  private static final Duration LIMIT = Duration.ofSeconds(2);
+
+  /** Between two attempts where no probe shows the cause, as for a quota or a thin LUN. */
+  private static final Duration RETRY = Duration.ofSeconds(10);
+
+  /** Takes what {@link #poll} finds. */
+  public interface Listener {
+    /** The guest stands still by a fault; told once for each. */
+    void failed(VmId vmid, PauseState standstill);
+
+    /** The guest runs again after such a fault. */
+    void recovered(VmId vmid);
+  }
+
+  /** What was seen of one QEMU. */
+  private record Seen(long pid, PauseState standstill) {}
+
+  /**
+   * @param usable whether nothing is known against the storages of the failed drives
+   */
+  private record Diagnosis(PauseState standstill, boolean usable) {}
+
+  private final Workplace at;
+  private final Ownership ownership;
+
+  /** Replaced by every answer of a QEMU; a guest that executes has no entry. */
+  private final Map<VmId, Seen> seen = new ConcurrentHashMap<>();
+
+  /** The faults that the listener has heard of, until the guest runs or ends. */
+  private final Map<VmId, Seen> reported = new ConcurrentHashMap<>();
+
+  /** When each guest was last resumed, until it is seen running or has ended. */
+  private final Map<VmId, Long> resumedNanos = new ConcurrentHashMap<>();
+
+  /** The guests that had a QEMU at the last {@link #poll}. */
+  private Set<VmId> ran = Set.of();
+
+  public PauseTracker(Workplace at, Ownership ownership) {
+    this.at = at;
+    this.ownership = ownership;
+  }
+
+  /** The last that was seen of this QEMU, without asking it. */
+  Optional<PauseState> known(VmId vmid, QemuProcess process) {
+    return Optional.ofNullable(seen.get(vmid))
+        .filter(last -> last.pid() == process.pid())
+        .map(Seen::standstill);
+  }
+
+  /** Asks QEMU, and remembers the answer. */
+  Optional<PauseState> ask(VmId vmid, QemuProcess process)
+      throws IOException, InterruptedException {
+    return diagnose(vmid, process).map(Diagnosis::standstill);
+  }
+
+  /** Records whether somebody wants the guest paused; QEMU cannot tell after an I/O error. */
+  void request(VmId vmid, boolean paused) throws IOException {
+    Path mark = pauseMark(at, vmid);
+    if (paused) {
+      Files.write(mark, new byte[0]);
+    } else {
+      Files.deleteIfExists(mark);
+    }
+  }
+
+  public static Path pauseMark(Workplace at, VmId vmid) {
+    return at.settings().run().resolve(vmid + ".paused");
+  }
+
+  /**
+   * Asks all running guests, and resumes those that can go on. Call every few seconds, from one
+   * thread.
+   *
+   * @return whether anything differs from the call before
+   */
+  public boolean poll(Listener listener) throws IOException, InterruptedException {
+    Map<VmId, Seen> before = Map.copyOf(seen);
+    Map<VmId, QemuProcess> running = QemuProcess.findAll(at.files(), at.started());
+    for (Map<VmId, ?> known : List.of(seen, reported, resumedNanos)) {
+      known.keySet().retainAll(running.keySet());
+    }
+    List<Thread> threads = new ArrayList<>();
+    running.forEach(
+        (vmid, process) ->
+            threads.add(Thread.ofVirtual().start(() -> poll(vmid, process, listener))));
+    for (Thread thread : threads) {
+      thread.join();
+    }
+    Set<VmId> ranBefore = ran;
+    ran = Set.copyOf(running.keySet());
+    return !before.equals(seen) || !ranBefore.equals(ran);
+  }
+
+  private void poll(VmId vmid, QemuProcess process, Listener listener) {
+    try {
+      if (at.marks().has(vmid)) { // a migration owns the run state, and needs the monitor
+        seen.remove(vmid);
+        return;
+      }
+      Optional<Diagnosis> found = diagnose(vmid, process);
+      if (found.isEmpty()) {
+        resumedNanos.remove(vmid);
+        Seen fault = reported.remove(vmid);
+        if (fault != null && fault.pid() == process.pid()) {
+          listener.recovered(vmid);
+        }
+        return;
+      }
+      report(vmid, new Seen(process.pid(), found.get().standstill()), listener);
+      if (found.get().usable() && isDue(vmid)) {
+        resume(vmid);
+      }
+    } catch (IOException | InvalidInput unknown) {
+      log.debug("VM {}: its run state is not known: {}", vmid, unknown.getMessage());
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void report(VmId vmid, Seen now, Listener listener) {
+    if (now.standstill().isFault()) {
+      Seen last = reported.put(vmid, now);
+      if (last == null
+          || last.pid() != now.pid()
+          || !last.standstill().state().equals(now.standstill().state())) {
+        listener.failed(vmid, now.standstill());
+      }
+    }
+  }
+
+  private boolean isDue(VmId vmid) {
+    Long last = resumedNanos.get(vmid);
+    return last == null || System.nanoTime() - last >= RETRY.toNanos();
+  }
+
+  private Optional<Diagnosis> diagnose(VmId vmid, QemuProcess process)
+      throws IOException, InterruptedException {
+    String state;
+    SortedMap<String, Boolean> failed = new TreeMap<>();
+    try (QmpClient qmp = at.qmp(vmid, LIMIT)) {
+      state = state(qmp);
+      if (state.equals(PauseState.IO_ERROR)) {
+        for (JsonNode block : qmp.execute("query-block", LIMIT)) {
+          String status = block.path("io-status").asString("ok");
+          if (!status.equals("ok")) {
+            // A virtio disk is shown as /machine/peripheral/virtio0/virtio-backend.
+            String device = block.path("qdev").asString("");
+            failed.put(
+                device.replaceAll("^/machine/peripheral/|/.*", ""), status.equals("nospace"));
+          }
+        }
+      }
+    }
+    if (state.equals("running")) {
+      seen.remove(vmid);
+      return Optional.empty();
+    }
+    Diagnosis found =
+        state.equals(PauseState.IO_ERROR)
+            ? ioError(vmid, failed)
+            : new Diagnosis(PauseState.of(vmid, state), false);
+    seen.put(vmid, new Seen(process.pid(), found.standstill()));
+    return Optional.of(found);
+  }
+
+  public static String state(QmpClient qmp) throws IOException, InterruptedException {
+    return qmp.execute("query-status", LIMIT).path("status").asString("unknown");
+  }
+
+  /**
+   * @param failed the drives with an error, and whether that is a lack of space
+   */
+  private Diagnosis ioError(VmId vmid, SortedMap<String, Boolean> failed)
+      throws IOException, InterruptedException {
+    VmConfig config = at.store().read(vmid).orElse(VmConfig.empty());
+    Map<VolumeId, VolumeProbe.Access> volumes = new HashMap<>();
+    List<String> causes = new ArrayList<>();
+    failed.forEach(
+        (key, full) -> {
+          Optional<Drive> drive = config.get(key).flatMap(value -> Drive.of(key, value));
+          causes.add(cause(key, drive, full));
+          drive
+              .filter(one -> !one.forgets())
+              .flatMap(Drive::volume)
+              .ifPresent(
+                  volume ->
+                      volumes.put(
+                          volume, full ? VolumeProbe.Access.GROW : VolumeProbe.Access.READ));
+        });
+    boolean usable =
+        at.storages().probe().probe(volumes, LIMIT).values().stream()
+            .allMatch(result -> result.state() == VolumeProbe.State.USABLE);
+    boolean wanted = Files.exists(pauseMark(at, vmid));
+    String reason =
+        "paused by an I/O error"
+            + (causes.isEmpty() ? "" : ": " + String.join(", ", causes))
+            + (wanted
+                ? "; it was also paused on request, and waits for 'qm resume " + vmid + "'"
+                : "; it resumes by itself when that is resolved");
+    return new Diagnosis(new PauseState(PauseState.IO_ERROR, reason), usable);
+  }
+
+  private static String cause(String key, Optional<Drive> drive, boolean full) {
+    String place =
+        drive
+            .flatMap(
+                one ->
+                    one.forgets() && full
+                        ? Optional.of("/var/tmp") // where QEMU keeps the writes of snapshot=1
+                        : one.volume()
+                            .map(volume -> "storage '" + volume.storage() + "'")
+                            .or(() -> one.device().map(device -> "device '" + device + "'")))
+            .orElse("the storage");
+    return place + (full ? " is full" : " fails to read or write") + " (disk " + key + ")";
+  }
+
+  /**
+   * Not while another operation may rely on the pause; a backup does so only while it fixes its
+   * point in time. Not without quorum either: the guest may run on another node by now.
+   */
+  private void resume(VmId vmid) throws IOException, InterruptedException {
+    if (!ownership.isPresent()) {
+      return;
+    }
+    try (GuestLocks.@Nullable Held held = at.locks().take(vmid, Duration.ZERO)) {
+      Optional<VmConfig> config = at.store().read(vmid);
+      Optional<String> lock = config.flatMap(present -> present.get("lock"));
+      boolean free = lock.map(Backups.LOCK::equals).orElse(held != null);
+      if (config.isEmpty() || !free || at.marks().has(vmid)) {
+        return;
+      }
+      at.blocks(vmid).unlessStill(() -> resumeAfterIoError(vmid));
+    }
+  }
+
+  private void resumeAfterIoError(VmId vmid) throws IOException, InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid, LIMIT)) {
+      if (state(qmp).equals(PauseState.IO_ERROR) && !Files.exists(pauseMark(at, vmid))) {
+        resumedNanos.put(vmid, System.nanoTime());
+        qmp.execute("cont", LIMIT);
+      }
+    }
+  }
+}

@@ -1,0 +1,244 @@
+package org.quorate.guest.monitor;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.guest.ConfigVersions;
+import org.quorate.guest.GuestStatus;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.Memory;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.network.Taps;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.VmId;
+import org.quorate.model.config.PropertyString;
+import org.quorate.storage.DiskSize;
+import tools.jackson.databind.JsonNode;
+
+/** Reads how guests are doing. */
+public final class StatusReader {
+  /** A shorter time between two looks gives no useful CPU figure. */
+  private static final long MIN_SAMPLE_NANOS = 500_000_000L;
+
+  /** Who asks how a guest is doing waits no longer for a QEMU that hangs. */
+  private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
+
+  /** A configuration that is replaced all the time is found sooner. */
+  private static final int LOOKS = 5;
+
+  /** CPU time of a process at a moment, and the fraction last computed. */
+  private record Sample(long pid, long nanos, double cpuSeconds, double fraction) {}
+
+  /**
+   * What a configuration says of a guest that does not run.
+   *
+   * @param version of the configuration
+   */
+  private record Stopped(long version, GuestStatus status) {}
+
+  /** The last reading of all configurations, and when their counting began. */
+  private record Known(String start, Map<VmId, Stopped> guests) {
+    static final Known NOTHING = new Known("", Map.of());
+  }
+
+  private final Workplace at;
+  private final PauseTracker standstills;
+  private final Map<VmId, Sample> samples = new ConcurrentHashMap<>();
+
+  /** Replaced by each {@link #all}; nothing where nobody counts the changes. */
+  private volatile Known known = Known.NOTHING;
+
+  public StatusReader(Workplace at, PauseTracker standstills) {
+    this.standstills = standstills;
+    this.at = at;
+  }
+
+  /**
+   * @param ask whether to ask QEMU itself for its state and disk figures
+   */
+  public GuestStatus status(VmId vmid, VmConfig config, boolean ask)
+      throws IOException, InterruptedException {
+    return with(stopped(vmid, config), at.process(vmid), at.bootQueue().reason(vmid), ask);
+  }
+
+  /** This node's guests without asking QEMU; ordered by id. */
+  public List<GuestStatus> all() throws IOException, InterruptedException {
+    Map<VmId, Stopped> now = read();
+    Map<VmId, QemuProcess> processes = QemuProcess.findAll(at.files(), now.keySet());
+    Map<VmId, String> waiting = at.bootQueue().waiting();
+    List<GuestStatus> all = new ArrayList<>();
+    for (Map.Entry<VmId, Stopped> guest : now.entrySet()) {
+      Optional<QemuProcess> process = Optional.ofNullable(processes.get(guest.getKey()));
+      all.add(
+          with(
+              guest.getValue().status(),
+              process,
+              Optional.ofNullable(waiting.get(guest.getKey())),
+              false));
+    }
+    return all;
+  }
+
+  /** What the configurations say; only those that changed are read again. */
+  private Map<VmId, Stopped> read() throws IOException {
+    Optional<ConfigVersions> versions =
+        ConfigVersions.read(at.settings().nodes(), at.settings().node());
+    String start = versions.map(ConfigVersions::start).orElse("");
+    Known before = known;
+    Map<VmId, Stopped> old = before.start().equals(start) ? before.guests() : Map.of();
+    SortedMap<VmId, Stopped> now = new TreeMap<>();
+    for (VmId vmid : versions.isPresent() ? versions.get().guests().keySet() : at.store().local()) {
+      long version = versions.map(all -> all.guests().getOrDefault(vmid, 0L)).orElse(0L);
+      Stopped same = old.get(vmid);
+      if (same != null && same.version() == version) {
+        now.put(vmid, same);
+        continue;
+      }
+      counted(vmid).ifPresent(config -> now.put(vmid, new Stopped(version, stopped(vmid, config))));
+    }
+    known = versions.isPresent() ? new Known(start, now) : Known.NOTHING;
+    return now;
+  }
+
+  /**
+   * The configuration of a guest that is counted as this node's: one that is not found is missing
+   * only if the node's directory does not have it either.
+   */
+  private Optional<VmConfig> counted(VmId vmid) throws IOException {
+    Optional<VmConfig> config = at.store().read(vmid);
+    for (int looks = 0;
+        config.isEmpty() && looks < LOOKS && at.store().local().contains(vmid);
+        looks++) {
+      config = at.store().read(vmid);
+    }
+    return config;
+  }
+
+  private static GuestStatus stopped(VmId vmid, VmConfig config) {
+    return new GuestStatus(
+        vmid,
+        config.get("name").orElse("VM " + vmid),
+        Optional.empty(),
+        config.get("lock"),
+        config.get("tags"),
+        config.isTemplate(),
+        agent(config),
+        number(config, "sockets") * number(config, "cores"),
+        memory(config),
+        firstDisk(config),
+        Optional.empty());
+  }
+
+  private GuestStatus with(
+      GuestStatus stopped, Optional<QemuProcess> process, Optional<String> waiting, boolean ask)
+      throws IOException, InterruptedException {
+    if (process.isEmpty()) {
+      samples.remove(stopped.vmid());
+      return waiting.isEmpty() ? stopped : stopped.with(Optional.empty(), waiting);
+    }
+    GuestStatus.Run run = run(stopped.vmid(), process.get(), stopped.cpus(), ask);
+    return stopped.with(
+        Optional.of(run), standstills.known(stopped.vmid(), process.get()).map(PauseState::reason));
+  }
+
+  private GuestStatus.Run run(VmId vmid, QemuProcess process, int cpus, boolean ask)
+      throws IOException, InterruptedException {
+    Taps.Traffic traffic = at.taps().traffic(vmid);
+    String state = standstills.known(vmid, process).map(PauseState::state).orElse("");
+    long read = 0;
+    long written = 0;
+    if (ask) {
+      try {
+        state = standstills.ask(vmid, process).map(PauseState::state).orElse("running");
+        try (QmpClient qmp = at.qmp(vmid, ASK_LIMIT)) {
+          for (JsonNode block : qmp.execute("query-blockstats", ASK_LIMIT)) {
+            read += block.path("stats").path("rd_bytes").asLong(0);
+            written += block.path("stats").path("wr_bytes").asLong(0);
+          }
+        }
+      } catch (IOException | InvalidInput noAnswer) {
+        state = "unknown";
+      }
+    }
+    Duration uptime = Duration.between(process.started(), Instant.now());
+    return new GuestStatus.Run(
+        process.pid(),
+        uptime.isNegative() ? Duration.ZERO : uptime,
+        state,
+        cpu(vmid, process, cpus),
+        process.residentBytes(),
+        traffic.in(),
+        traffic.out(),
+        read,
+        written);
+  }
+
+  private double cpu(VmId vmid, QemuProcess process, int cpus) {
+    Sample now = new Sample(process.pid(), System.nanoTime(), process.cpuSeconds(), 0);
+    Sample kept =
+        samples.merge(
+            vmid,
+            now,
+            (before, fresh) -> {
+              if (before.pid() != fresh.pid()) {
+                return fresh;
+              }
+              long nanos = fresh.nanos() - before.nanos();
+              double used = Math.max(0, fresh.cpuSeconds() - before.cpuSeconds());
+              return nanos < MIN_SAMPLE_NANOS
+                  ? before
+                  : new Sample(
+                      fresh.pid(), fresh.nanos(), fresh.cpuSeconds(), used * 1e9 / nanos / cpus);
+            });
+    return kept.fraction();
+  }
+
+  private static int number(VmConfig config, String key) {
+    return config.get(key).filter(text -> text.matches("[1-9][0-9]{0,3}")).stream()
+        .mapToInt(Integer::parseInt)
+        .findFirst()
+        .orElse(1);
+  }
+
+  public static boolean agent(VmConfig config) {
+    try {
+      return config
+          .get("agent")
+          .map(text -> PropertyString.parse(text, "enabled").flag("enabled", false))
+          .orElse(false);
+    } catch (InvalidInput broken) {
+      return false;
+    }
+  }
+
+  private static long memory(VmConfig config) {
+    try {
+      return config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT).bytes();
+    } catch (InvalidInput broken) {
+      return Memory.DEFAULT.bytes();
+    }
+  }
+
+  private static long firstDisk(VmConfig config) {
+    try {
+      return Drive.seen(config.values()).stream()
+          .filter(drive -> !drive.cdrom())
+          .flatMap(drive -> drive.properties().get("size").stream())
+          .mapToLong(size -> DiskSize.parse(size).bytes())
+          .findFirst()
+          .orElse(0);
+    } catch (InvalidInput broken) {
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package org.quorate.guest.ovf;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.image.FileRange;
+import org.quorate.storage.image.ForeignImage;
+import org.quorate.storage.image.OvaArchive;
+
+/** Guests made from what another product saved: an OVF descriptor with its images, or an OVA. */
+public final class OvfImport {
+  /** Of a size in GiB: fine enough for whole MiB. */
+  private static final int DECIMALS = 9;
+
+  private final Guests guests;
+
+  public OvfImport(Guests guests) {
+    this.guests = guests;
+  }
+
+  /**
+   * Reads a descriptor and looks at its images; nothing is made.
+   *
+   * @throws InvalidInput with what is wrong
+   */
+  public OvfMachine read(Path descriptor) throws IOException, InterruptedException {
+    try (FileRange file = FileRange.open(descriptor)) {
+      return read(file);
+    }
+  }
+
+  /** As {@link #read(Path)}, for an .ovf or .ova file. */
+  public OvfMachine read(FileRange file) throws IOException, InterruptedException {
+    FileRange descriptor = isArchive(file) ? new OvaArchive(file).descriptor() : file;
+    byte[] text = descriptor.read(0, OvfReader.MAX_BYTES + 1);
+    if (text.length > OvfReader.MAX_BYTES) {
+      throw new InvalidInput(
+          "'%s' is too large for an OVF descriptor: the limit is %d MiB"
+              .formatted(descriptor.label(), OvfReader.MAX_BYTES >> 20));
+    }
+    OvfMachine machine = OvfReader.read(text);
+    for (OvfMachine.Disk disk : machine.disks()) {
+      if (disk.file().isPresent()) {
+        var size = withImage(file, disk.file().get(), image -> requireWhole(disk, image));
+      } else if (disk.size().isEmpty()) {
+        throw new InvalidInput(disk.key() + " has neither an image nor a size");
+      }
+    }
+    return machine;
+  }
+
+  private static boolean isArchive(FileRange file) {
+    return file.origin().toString().endsWith(".ova");
+  }
+
+  private interface ImageUse<T> {
+    T apply(FileRange image) throws IOException, InterruptedException;
+  }
+
+  /** Uses an image in the archive, or beside the descriptor, also when a link is in between. */
+  private static <T> T withImage(FileRange file, String name, ImageUse<T> use)
+      throws IOException, InterruptedException {
+    if (isArchive(file)) {
+      return use.apply(new OvaArchive(file).member(name));
+    }
+    Path descriptor = file.origin();
+    Path directory = descriptor.toRealPath().resolveSibling("").toRealPath();
+    Path image = directory.resolve(name);
+    if (!Files.isReadable(image)) {
+      throw new InvalidInput("'" + image + "', which the OVF descriptor names, is not there");
+    }
+    if (!image.toRealPath().startsWith(directory)) {
+      throw new InvalidInput("'" + image + "' leads out of the OVF descriptor's directory");
+    }
+    try (FileRange open = FileRange.open(image)) {
+      return use.apply(open);
+    }
+  }
+
+  private static DiskSize requireWhole(OvfMachine.Disk disk, FileRange file)
+      throws IOException, InterruptedException {
+    String image = file.label();
+    long bytes = file.bytes();
+    if (disk.fileBytes().filter(said -> said != bytes).isPresent()) {
+      throw new InvalidInput(
+          "'"
+              + image
+              + "' has "
+              + bytes
+              + " bytes and not "
+              + disk.fileBytes().get()
+              + ", as the OVF descriptor says: copy it again");
+    }
+    DiskSize size = ForeignImage.of(file, disk.file().orElseThrow()).size();
+    if (disk.size().filter(said -> said.compareTo(size) < 0).isPresent()) {
+      throw new InvalidInput(
+          "'"
+              + image
+              + "' is a disk of "
+              + size
+              + " and not of "
+              + disk.size().get()
+              + ", as the OVF descriptor says");
+    }
+    return size;
+  }
+
+  /**
+   * Makes a guest as the descriptor tells it; nothing is left when that fails.
+   *
+   * @param format of the disks; empty for what is nearest to their images
+   */
+  public void take(
+      VmId vmid, Path descriptor, StorageId storage, Optional<DiskFormat> format, Progress progress)
+      throws IOException, InterruptedException {
+    try (FileRange file = FileRange.open(descriptor)) {
+      take(vmid, file, storage, format, progress);
+    }
+  }
+
+  private void take(
+      VmId vmid,
+      FileRange descriptor,
+      StorageId storage,
+      Optional<DiskFormat> format,
+      Progress progress)
+      throws IOException, InterruptedException {
+    OvfMachine machine = read(descriptor);
+    Map<String, String> options = new HashMap<>();
+    machine.name().ifPresent(name -> options.put("name", name));
+    machine.memoryMebibytes().ifPresent(memory -> options.put("memory", memory.toString()));
+    options.put("cores", Integer.toString(machine.cores()));
+    guests.create(vmid, options, progress);
+    boolean done = false;
+    try {
+      for (OvfMachine.Disk disk : machine.disks()) {
+        guests.set(
+            vmid,
+            ConfigChange.set(
+                Map.of(disk.key(), disk(vmid, descriptor, disk, storage, format, progress))),
+            progress);
+      }
+      if (!machine.disks().isEmpty()) {
+        String first = "order=" + machine.disks().getFirst().key();
+        guests.set(vmid, ConfigChange.set(Map.of("boot", first)), progress);
+      }
+      done = true;
+    } finally {
+      if (!done) {
+        guests.destroy(vmid, true, false, progress);
+      }
+    }
+    if (machine.cards() > 0) {
+      progress.line(
+          "it had "
+              + machine.cards()
+              + " network cards: add them with 'qm set "
+              + vmid
+              + " --net0 virtio,bridge=vmbr0'");
+    }
+  }
+
+  /** The value of a disk's option. */
+  private String disk(
+      VmId vmid,
+      FileRange descriptor,
+      OvfMachine.Disk disk,
+      StorageId storage,
+      Optional<DiskFormat> format,
+      Progress progress)
+      throws IOException, InterruptedException {
+    if (disk.file().isEmpty()) {
+      BigDecimal bytes = BigDecimal.valueOf(disk.size().orElseThrow().bytes());
+      BigDecimal gibibytes =
+          bytes.divide(BigDecimal.valueOf(1L << 30), DECIMALS, RoundingMode.CEILING);
+      String word = format.map(one -> ",format=" + one.word()).orElse("");
+      return storage + ":" + gibibytes.toPlainString() + word;
+    }
+    String name = disk.file().get();
+    String unused =
+        withImage(
+            descriptor,
+            name,
+            file ->
+                guests
+                    .imports()
+                    .take(vmid, ForeignImage.of(file, name), storage, format, progress));
+    return guests.config(vmid).get(unused).orElseThrow();
+  }
+}

@@ -1,0 +1,71 @@
+package org.quorate.guest.replication.replica;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.replication.files.StillDisks;
+import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/** Notices replicas on this node that were removed or modified by something else. */
+record ReplicaIntegrity(
+    GuestSettings settings,
+    ConfigStore store,
+    Storages storages,
+    Replicas files,
+    StillDisks still) {
+  /** Whether the QEMU of an incoming migration, or of the guest itself, runs here. */
+  boolean isInUse(VmId guest) throws IOException {
+    return QemuProcess.find(new RunFiles(settings.run().toString()), guest).isPresent();
+  }
+
+  /** Whether the volume still exists, is large enough and, if a file, was not written to. */
+  boolean isIntact(VmId guest, Point whole, CopiedDisk disk) throws IOException {
+    VolumeId volume = disk.volume();
+    if (!files.isAvailable(disk)) {
+      return storages.config().storage(volume.storage()).isPresent(); // disabled, not lost
+    }
+    Optional<Path> file = Optional.of(storages.path(volume)).filter(StillDisks::isAble);
+    boolean unchanged =
+        !(file.isPresent() && still.isModified(guest, whole, volume, file.get()))
+            && storages
+                .find(volume)
+                .filter(found -> found.size().bytes() >= disk.bytes())
+                .isPresent();
+    return unchanged || file.isPresent() && Files.size(file.get()) > 0 && isTpmState(guest, volume);
+  }
+
+  /** swtpm rewrites and truncates its file on both sides of a live migration. */
+  private boolean isTpmState(VmId guest, VolumeId volume) throws IOException {
+    NodeName owner = store.everywhere().get(guest);
+    return owner != null
+        && store
+            .read(owner, guest)
+            .flatMap(config -> config.get("tpmstate0"))
+            .flatMap(GuestDisks::volumeOf)
+            .filter(volume::isSameAs)
+            .isPresent();
+  }
+
+  /** Remembers the files' modification times, by which later writes to them are noticed. */
+  void noteFiles(VmId guest, Point point, List<CopiedDisk> disks) throws IOException {
+    for (CopiedDisk disk : disks) {
+      VolumeId volume = disk.volume();
+      if (StillDisks.isAble(storages.path(volume))) {
+        still.note(guest, point, volume, storages.path(volume));
+      }
+    }
+  }
+}

@@ -1,0 +1,314 @@
+package org.quorate.guest.replication.replica;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.cloudinit.CloudInit;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.CleanupNotes;
+import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.migration.live.MigrationSource;
+import org.quorate.guest.replication.Basis;
+import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.files.ReplicaNames;
+import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.replication.files.StillDisks;
+import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.snapshot.LostSnapshots;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.model.replication.RecoveryPoint;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.VolumeUsage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what becomes of a replica, or of a guest's former disks, when the guest changes nodes.
+ * {@link LocalReplicas} calls it with the guest's turn taken.
+ */
+record ReplicaTakeover(
+    NodeName node,
+    ConfigStore store,
+    Storages storages,
+    Replicas files,
+    StillDisks still,
+    Holdings holdings) {
+  private static final Logger log = LoggerFactory.getLogger(ReplicaTakeover.class);
+
+  /**
+   * Turns a replica into the disks of its guest, which is this node's now. Copies of other disks or
+   * of another guest are moved out of the way, so that the guest never starts from them. It can be
+   * repeated until it has removed the replica's record. If the guest cannot start here for lack of
+   * a disk, the replica stays one, and the disks on the failed node keep their names.
+   */
+  void takeOver(VmId guest, VmConfig config, Holding kept, Point whole)
+      throws IOException, InterruptedException {
+    ReplicaCatalogs catalogs = store.catalogs();
+    LocalDisks disks = catalogs.lookup().disks(config.text());
+    ReplicaCatalog catalog = catalogs.change(guest, UnaryOperator.identity()).orElseThrow();
+    Optional<RecoveryPoint> listed =
+        catalog.point(node, catalog.listedId(node, whole.id(), whole.seconds()));
+    // A node of an earlier release lists no points; the guest's age tells whose replica it made.
+    boolean migrated = MigrationSource.hasLocked(config);
+    boolean sameGuest = listed.isPresent() || migrated || whole.seconds() >= disks.createdSeconds();
+    // After a cancelled migration the guest never left, and has written since the point.
+    boolean arrived = !catalog.owner().equals(Optional.of(node));
+    for (CopiedDisk disk : kept.disks()) {
+      String volume = disk.volume().toString();
+      boolean replaced =
+          disks.disk(volume).isPresent()
+              && listed.filter(point -> !catalog.holds(point, volume)).isPresent();
+      if (!sameGuest || replaced) {
+        files.keepAsConflict(disk.volume(), "it is not a copy of VM " + guest + "'s current disk");
+      }
+    }
+    if (!sameGuest) {
+      holdings.remove(guest);
+      return;
+    }
+    if (!migrated && arrived && lacksDisk(guest, disks, listed)) {
+      return;
+    }
+    List<CopiedDisk> continued = new ArrayList<>();
+    for (CopiedDisk disk : kept.disks()) {
+      String volume = disk.volume().toString();
+      if (disks.disk(volume).isEmpty()) {
+        // It may have been moved or reassigned, and this may be its only copy now.
+        keepRemoved(guest, disk.volume());
+      } else if (arrived && listed.filter(point -> catalog.holds(point, volume)).isPresent()) {
+        continued.add(disk);
+      }
+    }
+    log.info("VM {} continues here from its recovery point {}", guest, whole.seconds());
+    if (!migrated) {
+      noteAbandoned(guest, config, catalog, disks);
+      if (failedNode(catalog).isPresent()) {
+        catalogs.unpublish(failedNode(catalog).get(), guest);
+      }
+      dropWhatStayedBehind(guest, config, disks, failedNode(catalog).isPresent());
+      try {
+        CloudInit.allocateMissing(storages, guest, config);
+      } catch (IOException | InvalidInput later) { // the start tries again, and reports it
+        log.warn("VM {} has no cloud-init drive here: {}", guest, later.getMessage());
+      }
+    }
+    long sequence = listed.map(RecoveryPoint::sequence).orElse(0L);
+    var unused =
+        catalogs.change(
+            guest, now -> now.resumedFrom(node, sequence, whole.seconds()).ownedBy(node));
+    holdings.remove(guest);
+    // Last, because it writes to the files: a repeated takeover would find them modified.
+    for (CopiedDisk disk : continued) {
+      String identity = Objects.requireNonNull(catalog.disks().get(disk.volume().toString()));
+      trackChanges(guest, kept.job(), whole, identity, disk);
+    }
+  }
+
+  /** Whether a drive's volume is missing here; the catalog then says so, too. */
+  private boolean lacksDisk(VmId guest, LocalDisks disks, Optional<RecoveryPoint> listed)
+      throws IOException {
+    Set<String> present = new HashSet<>();
+    boolean lacks = false;
+    for (LocalDisks.Disk disk : disks.disks()) {
+      if (exists(disk.volume())) {
+        present.add(disk.volume());
+      } else if (disk.use() == LocalDisks.Use.DRIVE) {
+        log.warn("VM {} cannot start from its replica here: {} is missing", guest, disk.key());
+        lacks = true;
+      }
+    }
+    if (lacks && listed.isPresent()) {
+      Optional<String> id = listed.map(RecoveryPoint::id);
+      var unused = store.catalogs().change(guest, now -> now.reported(node, id, present));
+    }
+    return lacks;
+  }
+
+  private void keepRemoved(VmId guest, VolumeId volume) throws IOException {
+    try {
+      if (Drive.isSeedVolume(volume)) {
+        return; // earlier releases replicated it, and the guest still names it
+      }
+      files.keepAsConflict(volume, "it left VM " + guest + " after the last sync");
+    } catch (InvalidInput stays) {
+      log.warn("VM {}: '{}' keeps its name: {}", guest, volume, stays.getMessage());
+    }
+  }
+
+  /** From now on, so that a sync back to the former node can be incremental. */
+  private void trackChanges(VmId guest, int job, Point whole, String identity, CopiedDisk disk) {
+    if (disk.volume().isBase()) {
+      return;
+    }
+    try {
+      files.mark(disk, Basis.since(job, whole.forDisk(identity)));
+      Path path = storages.path(disk.volume());
+      if (disk.format() == DiskFormat.RAW && StillDisks.isAble(path)) {
+        still.note(guest, whole, disk.volume(), path);
+      }
+    } catch (IOException | InvalidInput no) {
+      log.info("'{}' will be sent in full: {}", disk.volume(), no.getMessage());
+    }
+  }
+
+  /** The node that had the guest, unless it handed the guest over after a last sync. */
+  private Optional<NodeName> failedNode(ReplicaCatalog catalog) {
+    return catalog.owner().filter(owner -> !owner.equals(node) && catalog.replica(owner).isEmpty());
+  }
+
+  /** After a failover the former node still has the guest's disks under their names. */
+  private void noteAbandoned(VmId guest, VmConfig config, ReplicaCatalog catalog, LocalDisks disks)
+      throws IOException {
+    Optional<NodeName> former = failedNode(catalog);
+    if (former.isPresent()) {
+      List<String> volumes = new ArrayList<>();
+      disks.disks().stream()
+          .filter(disk -> disk.use() != LocalDisks.Use.HOST_DEVICE)
+          .forEach(disk -> volumes.add(disk.volume()));
+      // Also the cloud-init drive, saved memory, and disks that only snapshots name.
+      GuestDisks.owned(guest, config).stream()
+          .map(volume -> volume.own().toString())
+          .sorted()
+          .filter(volume -> !volumes.contains(volume))
+          .forEachOrdered(volumes::add);
+      store
+          .catalogs()
+          .notes()
+          .markAbandoned(former.get(), guest, new CleanupNotes.Abandoned(catalog.guest(), volumes));
+    }
+  }
+
+  /** Marks snapshots as lost, and removes the entries of unused disks that are not here. */
+  private void dropWhatStayedBehind(VmId guest, VmConfig config, LocalDisks disks, boolean failover)
+      throws IOException {
+    VmConfig changed = LostSnapshots.mark(config, disks.snapshots());
+    Optional<VolumeId> memory = Hibernation.of(config).filter(saved -> failover);
+    if (memory.isPresent()) { // it would corrupt the file systems on these older disks
+      log.warn(
+          "VM {} boots from its disks: its saved memory '{}' is discarded", guest, memory.get());
+      changed = changed.without("lock"); // the next start frees it
+    }
+    for (LocalDisks.Disk disk : disks.disks()) {
+      if (disk.use() == LocalDisks.Use.UNUSED && !exists(disk.volume())) {
+        log.warn("VM {}: {} '{}' stayed on the failed node", guest, disk.key(), disk.volume());
+        changed = changed.without(disk.key());
+      }
+    }
+    if (!changed.text().equals(config.text())) {
+      store.write(guest, changed);
+    }
+  }
+
+  private boolean exists(String volume) throws IOException {
+    try {
+      return storages.find(VolumeId.parse(volume)).isPresent();
+    } catch (InvalidInput unavailableHere) {
+      return false;
+    }
+  }
+
+  /**
+   * Renames the disks that a guest left here when this node failed. They may hold its last writes,
+   * and under their own names they would pass for the disks of any guest with its id.
+   *
+   * @param kept this node's replica of the guest, which is left alone
+   */
+  void setAsideAbandoned(VmId guest, CleanupNotes.Abandoned abandoned, Holding kept)
+      throws IOException {
+    ReplicaCatalogs catalogs = store.catalogs();
+    boolean movedBack =
+        store.read(guest).isPresent()
+            && catalogs
+                .read(guest)
+                .filter(now -> now.guest().equals(abandoned.guest()))
+                .isPresent();
+    if (movedBack) {
+      // An administrator chose these disks; the replicas are of the other node's by now.
+      var unused = catalogs.change(guest, now -> now.resumedFrom(node, 0, 0).ownedBy(node));
+      return;
+    }
+    // A note to all nodes may name a volume that the guest has acquired here since.
+    Set<VolumeId> attached = new HashSet<>();
+    if (abandoned.guest().isEmpty()) {
+      store.read(guest).map(GuestDisks::references).ifPresent(attached::addAll);
+    }
+    Set<String> names = new TreeSet<>(abandoned.volumes());
+    if (!abandoned.guest().isEmpty()) {
+      try {
+        names.addAll(unnamed(guest));
+      } catch (IOException unlisted) { // a broken storage must not keep the guest from this node
+        log.warn("VM {}: cannot look for more of its disks: {}", guest, unlisted.getMessage());
+      }
+    }
+    for (String name : names) {
+      try {
+        VolumeId volume = VolumeId.parse(name);
+        boolean replica = kept.disks().stream().anyMatch(disk -> disk.volume().equals(volume));
+        if (replica
+            || attached.stream().anyMatch(volume::isSameAs)
+            || storages.definition(volume.storage()).shared()) {
+          continue;
+        }
+        if (Drive.isSeedVolume(volume)) {
+          storages.freeReplaced(volume, guest); // each start generates it
+        } else {
+          files.keepAsConflict(volume, "VM " + guest + " failed over to another node");
+        }
+      } catch (InvalidInput stays) {
+        log.warn("VM {}: '{}' keeps its name: {}", guest, name, stays.getMessage());
+      }
+    }
+  }
+
+  /**
+   * This node's volumes of the guest that it names no more, as after a line was deleted by hand.
+   */
+  private List<String> unnamed(VmId guest) throws IOException {
+    VolumeUsage usage = storages.usage();
+    List<String> names = new ArrayList<>();
+    for (VolumeId volume : storages.localVolumes(guest)) {
+      // The name counts on any node: its directory may be one that this node sees, too.
+      boolean named = usage.fileNames().contains(volume.name().replaceFirst(".*/", ""));
+      if (!named && !ReplicaNames.isReserved(volume)) {
+        names.add(volume.own().toString());
+      }
+    }
+    return names;
+  }
+
+  /** A replica that is newer than the point from which its guest went on is never overwritten. */
+  void keepIfDiverged(VmId guest, Holding kept) throws IOException {
+    Optional<ReplicaCatalog> catalog = store.catalogs().read(guest);
+    Optional<Point> whole = kept.replica().whole();
+    if (catalog.isEmpty() || whole.isEmpty()) {
+      return;
+    }
+    String id = catalog.get().listedId(node, whole.get().id(), whole.get().seconds());
+    if (catalog.get().point(node, id).filter(RecoveryPoint::diverged).isPresent()) {
+      for (VolumeId volume : kept.disks().stream().map(CopiedDisk::volume).toList()) {
+        if (!volume.isBase()) {
+          files.keepAsConflict(volume, "VM " + guest + " failed over to an older replica");
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,239 @@
+package org.quorate.guest.replication.source;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.blocks.Bitmaps;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.blocks.SentDisk;
+import org.quorate.guest.qmp.QmpException;
+import org.quorate.guest.replication.Basis;
+import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.Replica;
+import org.quorate.guest.replication.files.StillDisks;
+import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.Volume;
+
+/** One disk in one round of replication: what it starts from, its bitmaps, and its transfer. */
+final class DiskSync {
+  private final Workplace at;
+  private final VmId vmid;
+  private final int job;
+  private final Disk disk;
+  private final PointInTimeDisks open;
+  private final boolean idle;
+  private final String identity;
+  private final StoredChanges stored;
+
+  /** What the transfer starts from; set by {@link #plan}. */
+  private Basis basis = Basis.NOTHING;
+
+  /** Marks what is to be sent; empty for all of the disk. Set by {@link #plan}. */
+  private Optional<String> bitmap = Optional.empty();
+
+  /** Whether the replica is known to equal the disk; set by {@link #plan}. */
+  private boolean unchanged;
+
+  /** Whether its bitmaps are stored in the image and outlive QEMU; set by {@link #plan}. */
+  private boolean persistent;
+
+  /** Set by {@link #prepareTransfer}. */
+  private @Nullable SentDisk transfer;
+
+  /**
+   * @param idle whether no QEMU has the disk open
+   * @param identity the disk's, from the catalog
+   */
+  DiskSync(
+      Workplace at,
+      Replication.Wish wish,
+      Disk disk,
+      PointInTimeDisks open,
+      boolean idle,
+      String identity,
+      Progress progress) {
+    this.at = at;
+    this.vmid = wish.guest();
+    this.job = wish.job();
+    this.disk = disk;
+    this.open = open;
+    this.idle = idle;
+    this.identity = identity;
+    this.stored = new StoredChanges(at, vmid, disk.volume(), job, progress);
+  }
+
+  String key() {
+    return disk.key();
+  }
+
+  Optional<String> bitmap() {
+    return bitmap;
+  }
+
+  CopiedDisk copy() {
+    Volume volume = disk.volume();
+    return new CopiedDisk(volume.id().own(), volume.format(), volume.size().bytes(), basis);
+  }
+
+  /**
+   * Chooses what the transfer starts from, and removes bitmaps that are of no use.
+   *
+   * @param catalog says which disks the target's points are of
+   * @param settled whether nothing can have opened an idle disk since the target's replica was made
+   */
+  void plan(Holding there, ReplicaCatalog catalog, NodeName target, boolean settled)
+      throws IOException, InterruptedException {
+    persistent = disk.volume().format() == DiskFormat.QCOW2 && !open.isReadOnly(disk);
+    Replica replica = there.replica();
+    long bytes = disk.volume().size().bytes();
+    boolean base = disk.volume().id().isBase();
+    Predicate<Point> ofThisDisk =
+        point ->
+            catalog
+                .point(target, point.id())
+                .filter(listed -> base || !listed.diverged())
+                .filter(listed -> catalog.holds(listed, copy().volume().toString()))
+                .isPresent();
+    boolean held =
+        replica.whole().filter(ofThisDisk).isPresent()
+            && among(there.disks()).filter(old -> old.bytes() <= bytes).isPresent();
+    boolean resumable =
+        replica.arriving().filter(ofThisDisk).isPresent()
+            && among(there.arriving()).filter(old -> old.bytes() == bytes).isPresent();
+    if (held && base) {
+      basis = Basis.SAME;
+    } else if (held && settled && idle) {
+      basis = Basis.REPLICA;
+      unchanged = true;
+    } else if (!disk.seen()) {
+      basis = held ? Basis.REPLICA : Basis.NOTHING;
+    } else {
+      Replica named = replica.forDisk(identity);
+      Set<String> reliable = reliableBitmaps(named);
+      reliable.removeIf(name -> !(name.startsWith(Basis.LACKING) ? resumable : held));
+      basis = Basis.of(job, named, reliable);
+      bitmap = basis.bitmap(job, named);
+      unchanged = basis == Basis.NOTHING && held && isUnchanged(replica.whole().orElseThrow());
+      basis = unchanged ? Basis.REPLICA : basis;
+    }
+  }
+
+  private Optional<CopiedDisk> among(List<CopiedDisk> disks) {
+    CopiedDisk now = copy();
+    return disks.stream()
+        .filter(old -> old.volume().equals(now.volume()) && old.format() == now.format())
+        .findFirst();
+  }
+
+  private Set<String> reliableBitmaps(Replica there) throws IOException, InterruptedException {
+    Bitmaps bitmaps = new Bitmaps(open.blocks(disk));
+    String own = open.own(disk);
+    stored.recall(there, open.blocks(disk), own);
+    Set<String> reliable = new HashSet<>(bitmaps.of(own, true));
+    Set<String> useless = Basis.useless(job, there, reliable);
+    useless.addAll(bitmaps.of(own, false).stream().filter(Basis::isOurs).toList());
+    for (String name : useless) {
+      bitmaps.remove(own, name);
+    }
+    reliable.removeAll(useless);
+    return reliable;
+  }
+
+  private Path path() throws IOException {
+    return at.storages().path(disk.volume().id());
+  }
+
+  /** Whether only its file's modification time tells that it has not changed. */
+  private boolean isStill() throws IOException {
+    return disk.seen() && idle && !persistent && StillDisks.isAble(path());
+  }
+
+  private boolean isUnchanged(Point since) throws IOException {
+    return isStill() && at.replicas().still().isSame(vmid, since, copy().volume(), path());
+  }
+
+  /** Has the storage track changes; call before the point is taken. */
+  void markOnStorage(Point point) throws IOException {
+    if (disk.seen() && basis != Basis.SAME) {
+      stored.mark(point.forDisk(identity));
+    }
+  }
+
+  /** Tracks changes from the point on; call while it is being taken. */
+  void mark(Point point) throws IOException, InterruptedException {
+    if (isStill()) {
+      at.replicas().still().note(vmid, point, copy().volume(), path());
+    }
+    if (disk.seen()) {
+      Bitmaps bitmaps = new Bitmaps(open.blocks(disk));
+      try {
+        bitmaps.add(open.own(disk), since(point), persistent);
+      } catch (QmpException refused) {
+        if (!persistent) {
+          throw refused;
+        }
+        persistent = false; // qcow2 version 2 cannot store bitmaps
+        bitmaps.add(open.own(disk), since(point), false);
+      }
+    }
+  }
+
+  private String since(Point point) {
+    return Basis.since(job, point.forDisk(identity));
+  }
+
+  /** Call after the point was taken. */
+  void prepareTransfer() throws IOException, InterruptedException {
+    if (basis == Basis.SAME) {
+      return;
+    }
+    SentDisk sent = new SentDisk(open.blocks(disk), open.shown(disk));
+    if (unchanged) {
+      sent.prepareNothing();
+    } else {
+      sent.prepare(open.own(disk), bitmap);
+    }
+    transfer = sent;
+  }
+
+  /** As {@link SentDisk#send}. */
+  void send(
+      Mirrors.Peer peer,
+      String export,
+      long bytesPerSecond,
+      BooleanSupplier goOn,
+      IntConsumer percent)
+      throws IOException, InterruptedException {
+    try {
+      if (transfer != null) {
+        transfer.send(peer, export, bytesPerSecond, goOn, percent);
+      }
+    } catch (IOException failed) {
+      throw open.explain(failed);
+    }
+  }
+
+  /** Records what an interrupted transfer left out, so that the next round resumes it. */
+  void keep(Point point) throws IOException, InterruptedException {
+    if (transfer != null && disk.seen()) {
+      String lacking = Basis.lacking(job, point.forDisk(identity));
+      var known = transfer.keep(open.own(disk), lacking, since(point), persistent);
+    }
+  }
+}

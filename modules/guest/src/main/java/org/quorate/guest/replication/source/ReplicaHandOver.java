@@ -1,0 +1,177 @@
+package org.quorate.guest.replication.source;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.process.Polling;
+import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.Replica;
+import org.quorate.guest.replication.Round;
+import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/**
+ * A guest that goes to the node that keeps its replica: only what changed is sent, and its disks
+ * here become the replica. Call with the guest's lock held.
+ */
+public final class ReplicaHandOver {
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
+  private final Workplace at;
+  private final VmId vmid;
+  private final NodeName target;
+  private final Supplier<ReplicaHost> way;
+  private final MigrationOptions terms;
+  private final Progress progress;
+
+  /** The last round, prepared while the guest runs; null when there is none. */
+  private @Nullable ReplicaSource prepared;
+
+  /** What this node's disks are once the guest has left; set by {@link #finish}. */
+  private @Nullable Holding left;
+
+  public ReplicaHandOver(
+      Workplace at,
+      VmId vmid,
+      NodeName target,
+      Supplier<ReplicaHost> way,
+      MigrationOptions terms,
+      Progress progress) {
+    this.at = at;
+    this.vmid = vmid;
+    this.target = target;
+    this.way = way;
+    this.terms = terms;
+    this.progress = progress;
+  }
+
+  /**
+   * Syncs the replica while the guest runs. Call before the target starts its QEMU: a disk that is
+   * sent in full replaces the file that such a QEMU would have open.
+   */
+  public void catchUp(BooleanSupplier alive) throws IOException, InterruptedException {
+    awaitApplied(run(source(alive, false, false)).point(), alive);
+  }
+
+  /**
+   * Prepares the last round, after {@link #catchUp}.
+   *
+   * @param again whether to sync once more first, because much time has passed
+   */
+  public void prepare(BooleanSupplier alive, boolean again)
+      throws IOException, InterruptedException {
+    if (again) {
+      var synced = run(source(alive, false, true));
+    }
+    ReplicaSource last = source(alive, true, true);
+    prepared = last;
+    last.prepare();
+  }
+
+  /** The guest stays: what was prepared is of no use. */
+  public void release() throws IOException {
+    if (left != null) {
+      left = null;
+      var unused = at.store().catalogs().change(vmid, now -> now.without(at.settings().node()));
+    }
+    ReplicaSource last = prepared;
+    prepared = null;
+    if (last != null) {
+      last.close();
+      try {
+        way.get().keep(vmid, last.point());
+      } catch (IOException | Refused | InvalidInput silent) {
+        progress.line("the other node forgets what was to come with the next round");
+      }
+    }
+  }
+
+  /**
+   * Sends the last changes of a guest that stands still, or is stopped.
+   *
+   * @param open whether the other node has the replica's files open already
+   */
+  public void finish(BooleanSupplier alive, boolean open) throws IOException, InterruptedException {
+    try {
+      send(alive, open);
+    } catch (Refused | InvalidInput no) {
+      throw new IOException(no.getMessage(), no);
+    }
+  }
+
+  private void send(BooleanSupplier alive, boolean open) throws IOException, InterruptedException {
+    ReplicaSource ready = prepared;
+    prepared = null;
+    ReplicaSource last = run(ready == null ? source(alive, true, open) : ready);
+    awaitApplied(last.point(), alive);
+    left = new Holding(job(), shows(last.point()), last.copied(), List.of());
+    var unused =
+        at.store().catalogs().change(vmid, now -> now.leaving(at.settings().node(), target));
+  }
+
+  /**
+   * Records the disks here as the replica. Call only when the guest is the other node's for good: a
+   * guest that resumes here writes to them again.
+   *
+   * @return false if there was no last sync
+   */
+  public boolean keepAsReplica() throws IOException {
+    Holding record = left;
+    return record != null && at.replicas().leave(vmid, record);
+  }
+
+  private void awaitApplied(Point point, BooleanSupplier alive)
+      throws IOException, InterruptedException {
+    Polling polling = new Polling(PAUSE);
+    while (!way.get().complete(vmid, point).replica().equals(shows(point))) {
+      if (!alive.getAsBoolean()) {
+        throw new IOException("node '" + target + "' did not confirm the last changes");
+      }
+      polling.pause();
+    }
+  }
+
+  private int job() throws IOException {
+    return ReplicatedDisks.job(at, vmid, target)
+        .orElseThrow(() -> new Refused("the replication job of VM " + vmid + " was removed"));
+  }
+
+  private static Replica shows(Point point) {
+    return new Replica(Optional.of(point), Optional.empty(), Replica.Phase.NOTHING);
+  }
+
+  private ReplicaSource source(BooleanSupplier alive, boolean still, boolean inPlace)
+      throws IOException {
+    Replication.Wish wish =
+        new Replication.Wish(
+            vmid,
+            target,
+            job(),
+            terms.bytesPerSecond(),
+            terms.network(),
+            alive,
+            true,
+            still,
+            inPlace);
+    return new ReplicaSource(at, wish, way.get(), () -> {}, progress);
+  }
+
+  private static ReplicaSource run(ReplicaSource source) throws IOException, InterruptedException {
+    Round end = source.run();
+    if (end.stage() != Round.Stage.WHOLE) {
+      throw new IOException("the VM's replica is not up to date: " + end.reason());
+    }
+    return source;
+  }
+}

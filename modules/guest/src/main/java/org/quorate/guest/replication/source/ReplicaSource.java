@@ -1,0 +1,400 @@
+package org.quorate.guest.replication.source;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.process.Polling;
+import org.quorate.guest.replication.Basis;
+import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.Replica;
+import org.quorate.guest.replication.Round;
+import org.quorate.guest.replication.Round.Answer;
+import org.quorate.guest.replication.files.ReplicaReceiver;
+import org.quorate.guest.replication.files.SourceTokens;
+import org.quorate.guest.replication.nodes.Arrival;
+import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.replica.IncompleteFailover;
+import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
+import org.quorate.guest.runtime.GuestFreeze;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Whole;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains;
+
+/**
+ * One round of a guest's replication, its source: carries out what {@link Round} decides. The
+ * guest's lock is held while its disks are open here; whoever waits for it gets it soon.
+ */
+final class ReplicaSource {
+  private static final Duration PAUSE = Duration.ofMillis(300);
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final Workplace at;
+  private final Replication.Wish wish;
+  private final VmId vmid;
+  private final ReplicaHost host;
+  private final Progress progress;
+
+  /** Given back when the disks are not needed any more. */
+  private GuestLocks.@Nullable Held lock;
+
+  /** The guest's drives, then the disks that its QEMU does not have open; empty when closed. */
+  private final List<PointInTimeDisks> open = new ArrayList<>();
+
+  /** Set when the disks are opened. */
+  private List<DiskSync> disks = List.of();
+
+  private Holding there = Holding.NONE;
+  private Point point = new Point("0000000000000000", 0);
+  private Mirrors.@Nullable Peer peer;
+
+  /** The wait for the other node; each stage has a new one. */
+  private Polling polling = new Polling(PAUSE);
+
+  /**
+   * @param lock of the guest
+   */
+  ReplicaSource(
+      Workplace at,
+      Replication.Wish wish,
+      ReplicaHost host,
+      GuestLocks.Held lock,
+      Progress progress) {
+    this.at = at;
+    this.wish = wish;
+    this.vmid = wish.guest();
+    this.host = host;
+    this.lock = lock;
+    this.progress = progress;
+  }
+
+  /** The moment that the replica shows now. */
+  Point point() {
+    return point;
+  }
+
+  /** The disks that it has. */
+  List<CopiedDisk> copied() {
+    return disks.stream().map(DiskSync::copy).toList();
+  }
+
+  /**
+   * Does what needs not wait for the moment that is to be sent, so that a guest stands still for
+   * less. Close this if it is not run then.
+   */
+  void prepare() throws IOException, InterruptedException {
+    while (ask() != Answer.DONE) {
+      continue; // it waited
+    }
+    open();
+  }
+
+  /** Goes on until it is over. */
+  Round run() throws IOException, InterruptedException {
+    Round round = Round.begin(now());
+    try {
+      while (!round.over()) {
+        Answer answer;
+        String why = "";
+        try {
+          answer = carryOut(round.stage());
+        } catch (IOException | Refused | InvalidInput failed) {
+          boolean unknown = round.stage() == Round.Stage.COMMIT && failed instanceof IOException;
+          answer = unknown ? Answer.UNKNOWN : Answer.NOT_DONE;
+          why = String.valueOf(failed.getMessage());
+          if (unknown) {
+            Thread.sleep(PAUSE);
+          }
+        }
+        if (answer == Answer.DONE) {
+          polling = new Polling(PAUSE);
+        }
+        round = round.answered(answer, why, now());
+      }
+    } finally {
+      close();
+    }
+    return round;
+  }
+
+  private static long now() {
+    return System.nanoTime() / 1_000_000;
+  }
+
+  void close() throws IOException {
+    try (GuestLocks.Held held = lock;
+        PointInTimeDisks drives = open.isEmpty() ? null : open.removeFirst();
+        PointInTimeDisks detached = open.isEmpty() ? null : open.removeFirst()) {
+      lock = null;
+    }
+  }
+
+  private Answer carryOut(Round.Stage stage) throws IOException, InterruptedException {
+    return switch (stage) {
+      case ASK -> ask();
+      case TAKE -> take();
+      case SEND -> send();
+      case COMMIT -> commit();
+      case KEEP -> keep();
+      case WHOLE, FAILED -> throw new IllegalStateException("it is over");
+    };
+  }
+
+  private Answer ask() throws IOException, InterruptedException {
+    if (peer != null) {
+      return Answer.DONE; // the other node waits for this round
+    }
+    there = host.holding(vmid);
+    if (there.replica().phase() != Replica.Phase.COMPLETE) {
+      recordAnswer();
+      return Answer.DONE;
+    }
+    if (isWanted()) {
+      throw new Refused(Replication.PASSED);
+    }
+    polling.pause();
+    return Answer.GOING_ON;
+  }
+
+  private boolean isWanted() {
+    return !wish.migrating() && at.courtesy().isWanted(vmid);
+  }
+
+  private ReplicaCatalog change(UnaryOperator<ReplicaCatalog> change) throws IOException {
+    return at.store()
+        .catalogs()
+        .change(vmid, change)
+        .orElseThrow(() -> new Refused("VM " + vmid + " is no longer on this node"));
+  }
+
+  /** From now on the replica counts only as far as its node still has it. */
+  private void recordAnswer() throws IOException {
+    NodeName target = wish.target();
+    Set<String> present = volumes(there.disks());
+    var unused =
+        change(
+            catalog -> {
+              Optional<String> id =
+                  there.replica().whole().map(p -> catalog.listedId(target, p.id(), p.seconds()));
+              for (String volume :
+                  catalog.replica(target).map(p -> p.disks().keySet()).orElse(Set.of())) {
+                if (!present.contains(volume) && catalog.disks().containsKey(volume)) {
+                  progress.warn(
+                      "node '%s' no longer has an intact replica of '%s': it is sent in full"
+                          .formatted(target, volume));
+                }
+              }
+              return catalog.reported(target, id, present);
+            });
+  }
+
+  private static Set<String> volumes(List<CopiedDisk> disks) {
+    return disks.stream().map(disk -> disk.volume().toString()).collect(Collectors.toSet());
+  }
+
+  /** Opens the disks, and has the other node make room and listen. */
+  private void open() throws IOException, InterruptedException {
+    if (at.replicas().has(vmid)) {
+      throw new Refused(IncompleteFailover.advice(vmid));
+    }
+    ReplicatedDisks wanted = ReplicatedDisks.of(at, at.config(vmid), wish.target());
+    if (!wish.migrating() && !wanted.obstacles().isEmpty()) {
+      throw new Refused(wanted.obstacles().getFirst());
+    }
+    NodeName node = at.settings().node();
+    List<String> volumes = wanted.disks().stream().map(LocalDisks.Disk::volume).toList();
+    ReplicaCatalog catalog =
+        change(
+            now -> now.identifying(volumes, ReplicaCatalogs::random).without(node).ownedBy(node));
+    disks = openDisks(wanted, catalog);
+    point = Point.of(RANDOM.nextLong(), System.currentTimeMillis() / 1000);
+    Map<String, Long> bytes = new HashMap<>();
+    for (DiskSync disk : disks) {
+      disk.plan(there, catalog, wish.target(), wish.inPlace());
+      if (wish.inPlace() && disk.copy().basis() == Basis.NOTHING) {
+        throw new Refused(disk.key() + " is not on the other node yet");
+      }
+      disk.markOnStorage(point);
+      bytes.put(disk.copy().volume().toString(), disk.copy().bytes());
+    }
+    // A configured size above the real one must not make the replica look too small.
+    wanted
+        .disks()
+        .forEach(d -> bytes.computeIfPresent(d.volume(), (v, b) -> Math.max(b, d.bytes())));
+    var listed =
+        change(now -> now.sending(wish.target(), wish.job(), point.id(), point.seconds(), bytes));
+    announce(new Arrival(vmid, at.settings().node(), wish.job(), point, copied()));
+  }
+
+  private List<DiskSync> openDisks(ReplicatedDisks wanted, ReplicaCatalog catalog)
+      throws IOException, InterruptedException {
+    List<Disk> drives = new ArrayList<>();
+    List<Disk> detached = new ArrayList<>();
+    for (LocalDisks.Disk disk : wanted.disks()) {
+      Optional<Volume> volume = at.storages().find(VolumeId.parse(disk.volume()));
+      if (volume.isEmpty() && disk.use() != LocalDisks.Use.UNUSED) {
+        throw new Refused(disk.key() + ": '" + disk.volume() + "' does not exist");
+      }
+      new VolumeChains(at.storages())
+          .require(VolumeChains.Operation.REPLICATE, VolumeId.parse(disk.volume()));
+      boolean seen = !Drive.isFirmwareKey(disk.key());
+      String key = disk.use() == LocalDisks.Use.PENDING ? "pending-" + disk.key() : disk.key();
+      volume.ifPresent(
+          found ->
+              (disk.use() == LocalDisks.Use.DRIVE ? drives : detached)
+                  .add(new Disk(key, found, seen)));
+    }
+    if (drives.isEmpty() && detached.isEmpty()) {
+      throw new Refused("VM " + vmid + " has no disks that only this node has");
+    }
+    boolean stopped = at.process(vmid).isEmpty();
+    List<DiskSync> all = new ArrayList<>();
+    for (List<Disk> group : List.of(drives, detached)) {
+      if (group.isEmpty()) {
+        continue;
+      }
+      boolean attached = drives.contains(group.getFirst());
+      PointInTimeDisks now =
+          attached
+              ? new PointInTimeDisks(at, vmid, group, wish.still())
+              : PointInTimeDisks.detached(at, vmid, group);
+      open.add(now);
+      for (Disk disk : group) {
+        String identity =
+            Objects.requireNonNull(catalog.disks().get(disk.volume().id().own().toString()));
+        all.add(new DiskSync(at, wish, disk, now, stopped || !attached, identity, progress));
+      }
+    }
+    return all;
+  }
+
+  private void announce(Arrival arrival) throws IOException, InterruptedException {
+    List<VolumeId> volumes = arrival.disks().stream().map(CopiedDisk::volume).toList();
+    try (SourceTokens tokens = SourceTokens.place(at.storages(), arrival.source(), volumes)) {
+      FutureTask<Mirrors.Peer> listening =
+          new FutureTask<>(() -> host.open(arrival, wish.network()));
+      Thread.ofVirtual().name("replica-open-" + vmid).start(listening);
+      try {
+        for (PointInTimeDisks group : open) {
+          group.prepare();
+        }
+      } finally { // what the other node is told next must not overtake this
+        peer = Whole.resultOf(listening);
+      }
+    }
+  }
+
+  private Answer take() throws IOException, InterruptedException {
+    if (peer == null) {
+      open();
+    }
+    Map<String, String> bitmaps = new HashMap<>();
+    disks.forEach(disk -> disk.bitmap().ifPresent(name -> bitmaps.put(disk.key(), name)));
+    PointInTimeDisks first = open.getFirst(); // the others do not change
+    if (first.isRunning() && !wish.migrating()) {
+      new GuestFreeze(at)
+          .during(vmid, at.config(vmid), progress, () -> first.take(this::mark, bitmaps));
+    } else {
+      first.take(this::mark, bitmaps);
+    }
+    if (disks.stream().anyMatch(disk -> Drive.isFirmwareKey(disk.key()))) {
+      first.identify(); // the program that has only just opened them
+    }
+    for (DiskSync disk : disks) {
+      disk.prepareTransfer();
+    }
+    return Answer.DONE;
+  }
+
+  private void mark() throws IOException, InterruptedException {
+    for (DiskSync disk : disks) {
+      disk.mark(point);
+    }
+  }
+
+  private Answer send() throws IOException, InterruptedException {
+    Mirrors.Peer to = Objects.requireNonNull(peer, "nobody listens");
+    for (int i = 0; i < disks.size(); i++) {
+      DiskSync disk = disks.get(i);
+      try {
+        disk.send(
+            to,
+            ReplicaReceiver.name(i),
+            wish.bytesPerSecond(),
+            () -> !isWanted() && wish.there().getAsBoolean(),
+            DiskCopy.percent(disk.key(), progress));
+      } catch (IOException failed) {
+        if (isWanted()) {
+          throw new Refused(Replication.PASSED);
+        }
+        throw new IOException(
+            "%s could not be copied to node '%s': %s"
+                .formatted(disk.key(), wish.target(), failed.getMessage()),
+            failed);
+      }
+    }
+    open.getFirst().confirm();
+    return Answer.DONE;
+  }
+
+  private Answer commit() throws IOException, InterruptedException {
+    if (!wish.migrating()) {
+      close();
+    }
+    if (!host.complete(vmid, point).replica().has(point)) {
+      polling.pause();
+      return Answer.GOING_ON;
+    }
+    var unused =
+        at.store()
+            .catalogs()
+            .change(
+                vmid,
+                now ->
+                    now.point(wish.target(), point.id()).isPresent()
+                        ? now.reported(wish.target(), Optional.of(point.id()), volumes(copied()))
+                        : now);
+    return Answer.DONE;
+  }
+
+  private Answer keep() throws IOException, InterruptedException {
+    try {
+      open.getFirst().confirm();
+      for (DiskSync disk : disks) {
+        disk.keep(point);
+      }
+    } finally {
+      close(); // whoever waits for the guest need not wait for the other node
+    }
+    host.keep(vmid, point);
+    return Answer.DONE;
+  }
+}

@@ -1,0 +1,116 @@
+package org.quorate.guest.replication.source;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.model.replication.RecoveryPoint;
+import org.quorate.model.replication.ReplicationJob;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+
+/**
+ * The disks of a guest that a replica on one node holds. The cloud-init drive is not among them:
+ * the node that starts the guest generates it.
+ *
+ * @param disks by the volume as {@link LocalDisks} names it
+ * @param obstacles why other disks that the guest needs cannot be replicated
+ */
+public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacles) {
+  public static final ReplicatedDisks NONE = new ReplicatedDisks(List.of(), List.of());
+
+  /**
+   * A disk that is being read.
+   *
+   * @param seen whether it is a drive to the guest; the EFI variables and the TPM state are so
+   *     small that they are always sent in full
+   */
+  public record Disk(String key, Volume volume, boolean seen) {}
+
+  /** Decides from the configurations alone, so also for another node's guest. */
+  public static ReplicatedDisks of(Workplace at, VmConfig config, NodeName target)
+      throws IOException {
+    StorageConfig storages = at.storages().config();
+    List<LocalDisks.Disk> disks = new ArrayList<>();
+    List<String> obstacles = new ArrayList<>();
+    for (LocalDisks.Disk disk :
+        LocalDisks.of(config.text(), id -> isShared(storages, id)).disks()) {
+      boolean needed = disk.use() == LocalDisks.Use.DRIVE || disk.use() == LocalDisks.Use.PENDING;
+      if (needed || disk.use() == LocalDisks.Use.UNUSED) {
+        Optional<String> why = obstacle(storages, VolumeId.parse(disk.volume()).storage(), target);
+        if (why.isEmpty() && disks.stream().noneMatch(d -> d.volume().equals(disk.volume()))) {
+          disks.add(disk);
+        } else if (why.isPresent() && needed) {
+          obstacles.add(
+              disk.key()
+                  + " cannot be replicated: "
+                  + why.get()
+                  + "; move it with 'qm disk move', or set replicate=0 for it");
+        }
+      }
+    }
+    return new ReplicatedDisks(disks, obstacles);
+  }
+
+  /**
+   * The disks that a migration to that node sends by syncing the guest's replica there. Without a
+   * replica or a job for one there are none.
+   */
+  public static ReplicatedDisks forMigration(
+      Workplace at, VmId vmid, VmConfig config, NodeName target) throws IOException {
+    return job(at, vmid, target).isPresent() ? of(at, config, target) : NONE;
+  }
+
+  /** The number of the job that keeps, or kept, the guest's replica on that node. */
+  static Optional<Integer> job(Workplace at, VmId vmid, NodeName target) throws IOException {
+    ReplicaCatalogs catalogs = at.store().catalogs();
+    Optional<Integer> listed =
+        catalogs.read(vmid).flatMap(catalog -> catalog.replica(target)).map(RecoveryPoint::job);
+    return catalogs.lookup().jobs(vmid).stream()
+        .filter(job -> job.target().equals(target))
+        .map(ReplicationJob::number)
+        .findFirst()
+        .or(() -> listed);
+  }
+
+  private static boolean isShared(StorageConfig storages, String id) {
+    return storages.storages().stream().anyMatch(s -> s.id().toString().equals(id) && s.shared());
+  }
+
+  private static Optional<String> obstacle(StorageConfig storages, StorageId id, NodeName target) {
+    Optional<StorageDefinition> storage = storages.storage(id);
+    if (storage.isEmpty()) {
+      return Optional.of(storages.absence(id));
+    }
+    return Replicas.isAble(storage.get())
+        ? storage.get().refusal(target)
+        : Optional.of(
+            "storage '%s' has type '%s', not a directory, thin LVM or ZFS"
+                .formatted(id, storage.get().type()));
+  }
+
+  public boolean contains(VolumeId volume) {
+    return disks.stream().anyMatch(disk -> disk.volume().equals(volume.own().toString()));
+  }
+
+  /** The options of the configuration's drives that are among them. */
+  public Set<String> keys(VmConfig config) {
+    return Drive.in(config.values()).stream()
+        .filter(drive -> drive.volume().filter(this::contains).isPresent())
+        .map(Drive::key)
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,211 @@
+package org.quorate.guest.replication.source;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.blocks.PointInTimeView;
+import org.quorate.guest.blocks.SentDisk;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.migration.live.TargetPreparation;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.Round;
+import org.quorate.guest.replication.nodes.Arrival;
+import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Whole;
+import org.quorate.model.replication.GuestReplicas;
+import org.quorate.model.replication.ReplicaCatalog;
+
+/** Guests' disks that are copied to other nodes again and again, and those that come from there. */
+public final class Replication {
+  static final String PASSED = "another operation on the VM goes first: the copy goes on later";
+
+  /** What is at work on the guest will be so for longer. */
+  private static final Duration LOCK_WAIT = Duration.ofMillis(100);
+
+  private final Workplace at;
+  private final Cluster cluster;
+
+  public Replication(Workplace at, Cluster cluster) {
+    this.at = at;
+    this.cluster = cluster;
+  }
+
+  /**
+   * What is to be copied.
+   *
+   * @param job tells the replicas of a guest apart
+   * @param bytesPerSecond at most; 0 for no limit
+   * @param network the CIDR of the network to use; empty for the cluster's
+   * @param there whether the other node still answers
+   * @param migrating whether it is part of a migration, which yields to no other operation and
+   *     copies the disks that cannot be replicated by itself
+   * @param still whether the guest does nothing until the copy is made
+   * @param inPlace whether the other node has the replica's files open, so that they must stay
+   */
+  record Wish(
+      VmId guest,
+      NodeName target,
+      int job,
+      long bytesPerSecond,
+      Optional<String> network,
+      BooleanSupplier there,
+      boolean migrating,
+      boolean still,
+      boolean inPlace) {}
+
+  /**
+   * Brings the guest's replica on another node up to this moment.
+   *
+   * @param job tells the replicas of a guest apart
+   * @param bytesPerSecond at most; 0 for no limit
+   * @param network the CIDR of the network to use; empty for the cluster's
+   * @return the moment that it shows; empty when something else is done with the guest, and the
+   *     copy will go on later
+   * @throws IOException when it still shows an earlier one
+   */
+  public Optional<Point> copy(
+      VmId vmid,
+      int job,
+      NodeName target,
+      long bytesPerSecond,
+      Optional<String> network,
+      Progress progress)
+      throws IOException, InterruptedException {
+    // A node that does not answer must not keep others from the guest.
+    var there = cluster.replicas(target).holding(vmid);
+    GuestLocks.Held held = at.locks().take(vmid, LOCK_WAIT);
+    if (held == null) {
+      progress.line(PASSED);
+      return Optional.empty();
+    }
+    boolean begun = false;
+    try {
+      at.replicas().takeOver(vmid);
+      VmConfig config = at.config(vmid);
+      begun = config.get("lock").isEmpty() && Snapshots.unfinishedRollback(config).isEmpty();
+    } finally {
+      if (!begun) {
+        held.close();
+      }
+    }
+    if (!begun) {
+      progress.line("VM " + vmid + " is locked: the copy waits for that operation");
+      return Optional.empty();
+    }
+    Wish wish =
+        new Wish(
+            vmid,
+            target,
+            job,
+            bytesPerSecond,
+            network,
+            () -> cluster.online().contains(target),
+            false,
+            false,
+            false);
+    ReplicaSource source = new ReplicaSource(at, wish, cluster.replicas(target), held, progress);
+    Round end = source.run();
+    if (end.stage() == Round.Stage.WHOLE) {
+      // A node of an earlier release ignores the note; later it would apply to other disks.
+      catalogs().notes().clearAbandoned(target, vmid);
+      for (CopiedDisk disk : source.copied()) {
+        at.storages().deleteForeignReplicationSnapshots(disk.volume());
+      }
+      return Optional.of(source.point());
+    }
+    if (end.reason().equals(PASSED)) {
+      progress.line(PASSED);
+      return Optional.empty();
+    }
+    throw new IOException(end.reason());
+  }
+
+  /** Removes the replica that another node keeps. */
+  public void remove(VmId vmid, NodeName target) throws IOException, InterruptedException {
+    new ReplicaCleanup(at, cluster).remove(vmid, target);
+  }
+
+  /**
+   * Frees this node's replicas of destroyed guests, and sets aside the disks of guests that failed
+   * over to another node.
+   */
+  public void cleanUp() throws IOException, InterruptedException {
+    at.replicas().followNotes();
+  }
+
+  /**
+   * Gives one of this node's guests a catalog if it has none, and records where it is. A guest that
+   * came to its replica is recorded when that is taken over.
+   *
+   * @return empty if the guest is not this node's
+   */
+  public Optional<ReplicaCatalog> register(VmId vmid) throws IOException {
+    return catalogs()
+        .change(vmid, now -> at.replicas().has(vmid) ? now : now.ownedBy(at.settings().node()));
+  }
+
+  /** What the snapshots of a guest with a replication job mean for it; empty if nothing. */
+  public Optional<String> snapshotWarning(VmId vmid) throws IOException {
+    return catalogs()
+        .lookup()
+        .of(vmid, at.settings().node())
+        .flatMap(replicas -> GuestReplicas.snapshotObstacle(replicas.disks()))
+        .map(
+            why ->
+                "VM "
+                    + vmid
+                    + " cannot migrate now, and loses its snapshots in a failover: "
+                    + why);
+  }
+
+  /** The identities and recovery points of replicated guests. */
+  public ReplicaCatalogs catalogs() {
+    return at.store().catalogs();
+  }
+
+  /** As {@link ReplicaHost#holding}, on the node that keeps it. */
+  public Holding holding(VmId guest) throws IOException {
+    return Whole.get(() -> at.replicas().holding(guest));
+  }
+
+  /** As {@link ReplicaHost#open}, on the node that keeps it. */
+  public Mirrors.Peer open(Arrival arrival, Optional<String> network)
+      throws IOException, InterruptedException {
+    return at.replicas().open(arrival, TargetPreparation.address(at, cluster, network));
+  }
+
+  /** As {@link ReplicaHost#keep}, on the node that keeps it. */
+  public void keep(VmId guest, Point point) throws IOException, InterruptedException {
+    at.replicas().keep(guest, point);
+  }
+
+  /** As {@link ReplicaHost#complete}, on the node that keeps it. */
+  public Holding complete(VmId guest, Point point) throws IOException {
+    return at.replicas().complete(guest, point);
+  }
+
+  /** As {@link ReplicaHost#remove}, on the node that keeps it. */
+  public void removeHere(VmId guest) throws IOException, InterruptedException {
+    at.replicas().remove(guest);
+  }
+
+  /** Ends a copy of a running guest's disks that a daemon began which died. */
+  public static void endLeftOver(Workplace at, VmId vmid) throws IOException, InterruptedException {
+    Blocks blocks = at.blocks(vmid);
+    SentDisk.release(blocks);
+    PointInTimeView.release(blocks);
+  }
+}

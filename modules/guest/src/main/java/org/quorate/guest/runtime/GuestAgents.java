@@ -1,0 +1,62 @@
+package org.quorate.guest.runtime;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.quorate.guest.agent.AgentChannel;
+import org.quorate.guest.agent.GuestAgent;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.VmId;
+
+/** The program in a guest that speaks for it, as far as one runs there. */
+public final class GuestAgents {
+  /** Beside the time that the agent has: QEMU answers at once, or hangs. */
+  private static final Duration AGENT_LOOK = Duration.ofSeconds(1);
+
+  private final Workplace at;
+
+  public GuestAgents(Workplace at) {
+    this.at = at;
+  }
+
+  /**
+   * Asks the guest's agent for a sign of life.
+   *
+   * @throws AgentChannel.Busy when somebody else talks with it: then it was not asked
+   * @throws IOException when it gives none within the limit
+   */
+  public void ping(VmId vmid, Duration limit) throws IOException, InterruptedException {
+    at.requireRunning(vmid);
+    if (isTaken(vmid)) {
+      throw new AgentChannel.Busy();
+    }
+    GuestAgent.ping(Path.of(at.files().agent(vmid)), limit);
+  }
+
+  /**
+   * Has the guest's agent do something.
+   *
+   * @param command as its protocol names it
+   * @return its answer as maps, lists, texts and numbers
+   * @throws GuestAgent.Refusal when it says no
+   * @throws IOException when it does not answer
+   */
+  public Object ask(VmId vmid, String command, Map<String, ?> arguments, Duration limit)
+      throws IOException, InterruptedException {
+    at.requireRunning(vmid);
+    if (isTaken(vmid)) {
+      throw new AgentChannel.Busy();
+    }
+    return GuestAgent.ask(Path.of(at.files().agent(vmid)), command, arguments, limit);
+  }
+
+  /** A QEMU that does not tell is asked by way of its agent: then that is silent as well. */
+  private boolean isTaken(VmId vmid) throws InterruptedException {
+    try (QmpClient qmp = QmpClient.connect(Path.of(at.files().qmp(vmid)), AGENT_LOOK)) {
+      return AgentChannel.isTaken(qmp, AGENT_LOOK);
+    } catch (IOException silent) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,247 @@
+package org.quorate.guest.runtime;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.agent.GuestAgent;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.config.PropertyString;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.process.Whole;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Freezes a guest's file systems for a point-in-time copy, and always thaws them again.
+ *
+ * <p>A marker file is written before the freeze is sent and removed only when the agent has
+ * confirmed the thaw or the guest has stopped. While it exists the thaw is retried, also by a
+ * restarted daemon. The agent executes commands in order, so a confirmed thaw also covers a freeze
+ * whose answer was late or lost.
+ *
+ * <p>Source: the QEMU Guest Agent Protocol Reference, guest-fsfreeze-*.
+ */
+public final class GuestFreeze {
+  private static final Logger log = LoggerFactory.getLogger(GuestFreeze.class);
+
+  /**
+   * @param status for a query; short, because many guests have the option set but no agent
+   * @param command for a freeze, which flushes the guest's page cache, and for a thaw
+   * @param retry between attempts to thaw
+   */
+  record Timeouts(Duration status, Duration command, Duration retry) {
+    static final Timeouts DEFAULT =
+        new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(2));
+  }
+
+  private final Workplace at;
+  private final Timeouts timeouts;
+
+  /** Keeps a retried thaw from ending the freeze of a later operation. */
+  private final GuestLocks locks;
+
+  public GuestFreeze(Workplace at) {
+    this(at, Timeouts.DEFAULT);
+  }
+
+  public GuestFreeze(Workplace at, Timeouts timeouts) {
+    this.at = at;
+    this.timeouts = timeouts;
+    this.locks = new GuestLocks(at.settings().locks().resolve("freezes"));
+  }
+
+  /** Whether the guest has an agent and none of the option's three spellings disables freezing. */
+  public static boolean isEnabled(VmConfig config) {
+    try {
+      PropertyString agent = PropertyString.parse(config.get("agent").orElse("0"), "enabled");
+      return agent.flag("enabled", false)
+          && agent.flag("freeze-fs", true)
+          && agent.flag("freeze-fs-on-backup", true)
+          && agent.flag("guest-fsfreeze", true);
+    } catch (InvalidInput invalid) {
+      return false;
+    }
+  }
+
+  /**
+   * Runs {@code work} with the guest's file systems frozen. The work also runs if the guest is
+   * stopped or has no agent, and with a warning if the freeze fails.
+   *
+   * @param work must leave the guest's CPUs running, or the agent cannot thaw
+   */
+  public void during(VmId vmid, VmConfig config, Progress progress, Whole.Action work)
+      throws IOException, InterruptedException {
+    if (!isEnabled(config) || at.process(vmid).isEmpty()) {
+      work.run();
+      return;
+    }
+    try (GuestLocks.Held held = locks.take(vmid, timeouts.command().plus(timeouts.status()))) {
+      if (held == null) {
+        progress.warn(notFrozen(vmid, "an earlier freeze has not been thawed yet"));
+        work.run();
+        return;
+      }
+      boolean retrying = Files.exists(marker(vmid));
+      try {
+        freeze(vmid, progress);
+        work.run();
+      } finally {
+        Whole.run(() -> thawOrRetry(vmid, retrying, progress));
+      }
+    }
+  }
+
+  private void freeze(VmId vmid, Progress progress) throws InterruptedException {
+    try {
+      if (isFrozen(vmid)) {
+        if (!Files.exists(marker(vmid))) {
+          progress.warn(
+              "the file systems of VM "
+                  + vmid
+                  + " were already frozen by someone else and stay frozen. To thaw them, run 'qm"
+                  + " guest cmd "
+                  + vmid
+                  + " fsfreeze-thaw'");
+        }
+        return;
+      }
+      mark(vmid);
+      Object count = ask(vmid, "guest-fsfreeze-freeze", timeouts.command());
+      progress.line("the guest agent froze " + count + " file systems");
+    } catch (IOException failed) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException("cancelled while freezing VM " + vmid);
+      }
+      progress.warn(notFrozen(vmid, String.valueOf(failed.getMessage())));
+    }
+  }
+
+  private static String notFrozen(VmId vmid, String why) {
+    return "cannot freeze the file systems of VM "
+        + vmid
+        + ": "
+        + why
+        + ". The copy is only crash-consistent; check qemu-guest-agent in the guest";
+  }
+
+  private void thawOrRetry(VmId vmid, boolean retrying, Progress progress) {
+    try {
+      thaw(vmid);
+    } catch (IOException failed) {
+      if (!retrying) {
+        thawInBackground(vmid);
+      }
+      progress.warn(
+          "cannot thaw the file systems of VM "
+              + vmid
+              + ": "
+              + failed.getMessage()
+              + ". They may still be frozen; the thaw is retried until the guest agent confirms it");
+    }
+  }
+
+  /** Returns when no freeze of ours can be in effect. Call with the freeze lock held. */
+  private void thaw(VmId vmid) throws IOException {
+    if (Files.exists(marker(vmid)) && at.process(vmid).isPresent()) {
+      try {
+        var count = ask(vmid, "guest-fsfreeze-thaw", timeouts.command());
+      } catch (GuestAgent.Refusal refused) {
+        // Windows thaws by itself after 10 s and then reports an error.
+        if (isFrozen(vmid)) {
+          throw refused;
+        }
+      }
+    }
+    Files.deleteIfExists(marker(vmid));
+  }
+
+  private boolean isFrozen(VmId vmid) throws IOException {
+    try {
+      return "frozen".equals(ask(vmid, "guest-fsfreeze-status", timeouts.status()));
+    } catch (GuestAgent.Refusal unsupported) {
+      return false;
+    }
+  }
+
+  /**
+   * Call before the guest's memory is migrated or saved. The marker does not go with it, so a thaw
+   * that is still pending gets a last attempt. A hung agent must not keep a node from being
+   * emptied.
+   */
+  public void thawBeforeMemoryIsCopied(VmId vmid, Progress progress) throws InterruptedException {
+    if (!tryThaw(vmid, timeouts.command().plus(timeouts.retry()))) {
+      progress.warn(
+          ("the file systems of VM %s may be frozen, and its guest agent does not thaw them. When it"
+                  + " runs from this state, check the agent and run 'qm guest cmd %s fsfreeze-thaw'")
+              .formatted(vmid, vmid));
+    }
+  }
+
+  /** Thaws the guests that a previous daemon left frozen. Needs no quorum and does not wait. */
+  public void recover() throws IOException {
+    for (VmId vmid : at.started()) {
+      if (Files.exists(marker(vmid))) {
+        thawInBackground(vmid);
+      }
+    }
+  }
+
+  /** Thaws a guest whose copy was interrupted under a release that wrote no marker. */
+  public void recoverUnmarked(VmId vmid, VmConfig config) throws IOException {
+    if (isEnabled(config) && at.process(vmid).isPresent() && !Files.exists(marker(vmid))) {
+      mark(vmid);
+      thawInBackground(vmid);
+    }
+  }
+
+  private void thawInBackground(VmId vmid) {
+    Thread.ofVirtual()
+        .name("thaw-" + vmid)
+        .start(
+            () -> {
+              log.warn("VM {}: its file systems may be frozen, thawing them", vmid);
+              try {
+                while (!tryThaw(vmid, timeouts.retry())) {
+                  Thread.sleep(timeouts.retry());
+                }
+                log.info("VM {}: its file systems are no longer frozen", vmid);
+              } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+              }
+            });
+  }
+
+  private boolean tryThaw(VmId vmid, Duration lockWait) throws InterruptedException {
+    if (!Files.exists(marker(vmid))) {
+      return true;
+    }
+    try (GuestLocks.Held held = locks.take(vmid, lockWait)) {
+      if (held != null) {
+        thaw(vmid);
+      }
+      return held != null;
+    } catch (IOException failed) {
+      log.debug("VM {}: thaw failed: {}", vmid, failed.getMessage());
+      return false;
+    }
+  }
+
+  /** Waits for another client of the agent's channel, such as an HA probe, within the timeout. */
+  private Object ask(VmId vmid, String command, Duration timeout) throws IOException {
+    return GuestAgent.ask(Path.of(at.files().agent(vmid)), command, Map.of(), timeout);
+  }
+
+  private void mark(VmId vmid) throws IOException {
+    DurableFile.write(at.settings().run(), String.valueOf(marker(vmid).getFileName()), "");
+  }
+
+  private Path marker(VmId vmid) {
+    return Path.of(at.files().frozen(vmid));
+  }
+}

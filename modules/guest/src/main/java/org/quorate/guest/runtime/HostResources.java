@@ -1,0 +1,135 @@
+package org.quorate.guest.runtime;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.quorate.guest.process.FolderServer;
+import org.quorate.guest.process.HostLoans;
+import org.quorate.guest.process.OwnScope;
+import org.quorate.guest.process.PciLending;
+import org.quorate.guest.process.SoftwareTpm;
+import org.quorate.guest.qemu.Copy;
+import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qemu.Need;
+import org.quorate.guest.qemu.PciPart;
+import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.qemu.SharedDirectory;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+
+/** What the host does for a guest beside running its QEMU. */
+public final class HostResources {
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private final RunFiles files;
+  private final PciLending pci;
+
+  public HostResources(RunFiles files, PciLending pci) {
+    this.files = files;
+    this.pci = pci;
+  }
+
+  /**
+   * @throws Refused names the first thing that the host lacks
+   */
+  public static void require(List<Need> needs) {
+    List<String> missing = missing(needs);
+    if (!missing.isEmpty()) {
+      throw new Refused(missing.getFirst());
+    }
+  }
+
+  /** What the host lacks, a sentence each; of a device that it has not, nothing more. */
+  public static List<String> missing(List<Need> needs) {
+    return absent(needs).stream().map(Need::otherwise).toList();
+  }
+
+  /** As {@link #missing}, the needs themselves. */
+  public static List<Need> absent(List<Need> needs) {
+    List<Need> missing = needs.stream().filter(need -> !isHere(need)).toList();
+    return missing.stream()
+        .filter(need -> missing.stream().noneMatch(other -> isBelow(need, other)))
+        .toList();
+  }
+
+  private static boolean isBelow(Need need, Need other) {
+    return !other.path().isEmpty() && need.path().startsWith(other.path() + "/");
+  }
+
+  private static boolean isHere(Need need) {
+    return !need.path().isEmpty()
+        && Stream.of(need.path().split("\\|")).anyMatch(path -> Files.exists(Path.of(path)));
+  }
+
+  /** Makes ready what QEMU finds when it starts. */
+  public void make(VmId vmid, Launch.Beside parts) throws IOException, InterruptedException {
+    Optional<Copy> firmware = parts.firmware();
+    if (firmware.isPresent()) {
+      Files.copy(
+          Path.of(firmware.get().from()),
+          Path.of(firmware.get().to()),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
+    for (String address : parts.lentPci()) {
+      pci.lend(address);
+    }
+    if (parts.tpm().isPresent()) {
+      SoftwareTpm.start(vmid, parts.tpm().get(), Path.of(files.tpmPid(vmid)));
+    }
+    HostLoans loans = new HostLoans(Path.of(files.loans(vmid)), HostLoans.PAGES);
+    for (PciPart part : parts.pciParts()) {
+      loans.divide(part, pci.bus());
+    }
+    if (parts.pages().isPresent()) {
+      loans.take(parts.pages().get());
+    }
+    if (parts.memory().isPresent()) {
+      loans.share(parts.memory().get());
+    }
+    for (SharedDirectory directory : parts.directories()) {
+      FolderServer.start(vmid, directory);
+    }
+  }
+
+  /** Ends what works for a guest that ended, and gives back what it had. */
+  public static void end(RunFiles files, VmId vmid) throws IOException {
+    SoftwareTpm.end(Path.of(files.tpmPid(vmid)), Path.of(files.tpmState(vmid)));
+    for (int index = 0; index < RunFiles.FOLDERS; index++) {
+      FolderServer.end(files.folder(vmid, index));
+    }
+    new HostLoans(Path.of(files.loans(vmid)), HostLoans.PAGES).giveBack();
+  }
+
+  /** Keeps a guest that runs to its processors; threads that it begins later follow. */
+  public static void pin(long pid, Launch.Beside parts, Progress progress)
+      throws IOException, InterruptedException {
+    if (!parts.shares().isEmpty() && !OwnScope.isPossible()) {
+      progress.line(
+          "WARN: cpulimit and cpuunits have no effect: this host has no systemd to keep them");
+    }
+    if (parts.affinity().isEmpty()) {
+      return;
+    }
+    Program.Result result =
+        Program.run(
+            List.of(
+                "taskset",
+                "--all-tasks",
+                "--cpu-list",
+                "--pid",
+                parts.affinity().get(),
+                Long.toString(pid)),
+            LIMIT);
+    if (result.exitCode() != 0) {
+      progress.warn(
+          "affinity " + parts.affinity().get() + " has no effect: " + result.errors().strip());
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package org.quorate.guest.runtime;
+
+import java.io.IOException;
+import java.util.Map;
+import org.quorate.guest.config.Net;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.network.Topology;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/**
+ * Reconnects running guests after the host's network has changed. ifupdown2 takes ports out of a
+ * bridge that its file does not name, and a restart of the network deletes the bridges.
+ */
+public final class NicReconnect {
+  /** Without guests only unused VLAN bridges need care, which can wait for this many polls. */
+  private static final int IDLE_POLLS = 30;
+
+  private final Workplace at;
+
+  /** The polls since the last one that read the interfaces; guarded by this object. */
+  private int skipped;
+
+  /** As it was after the last {@link #repair}; guarded by this object. */
+  private Topology last = new Topology(Map.of());
+
+  /** Set when the last {@link #repair} had to leave a card for later; guarded by this object. */
+  private boolean unfinished;
+
+  public NicReconnect(Workplace at) {
+    this.at = at;
+  }
+
+  /**
+   * As {@link #repair}, for a caller that asks every second: while no guest runs, most calls do not
+   * read the interfaces.
+   *
+   * @return whether they were read
+   */
+  public synchronized boolean poll(Progress progress) throws IOException, InterruptedException {
+    if (at.started().isEmpty() && ++skipped < IDLE_POLLS) {
+      last = new Topology(Map.of()); // a guest that starts must not be compared with an old state
+      return false;
+    }
+    skipped = 0;
+    repair(progress);
+    return true;
+  }
+
+  /**
+   * Plugs in again what was unplugged. It only reads sysfs while nothing changes, so it can be
+   * called every few seconds.
+   *
+   * @param progress takes a line for each card that is reconnected, and a warning if that fails
+   */
+  public synchronized void repair(Progress progress) throws IOException, InterruptedException {
+    Topology now = at.taps().topology();
+    if (now.equals(last) && !unfinished) {
+      return;
+    }
+    unfinished = true;
+    boolean complete = true;
+    for (VmId vmid : QemuProcess.findAll(at.files(), at.started()).keySet()) {
+      try {
+        complete &= at.taps().exclusively(() -> repair(vmid, progress));
+      } catch (IOException | Refused | InvalidInput unreadable) {
+        complete = false; // /etc/pve may be restarting
+      }
+    }
+    at.taps().liftIsolation(now);
+    at.taps().removeObsoleteVlans();
+    last = now;
+    unfinished = !complete;
+  }
+
+  /** False if a card was left out because it is being changed. */
+  private boolean repair(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    VmConfig config = at.configOfAnyNode(vmid);
+    boolean complete = true;
+    for (Net card : Net.in(config.values())) {
+      String key = "net" + card.index();
+      if (config.pending().concerns(key) && at.locks().holder(vmid).isPresent()) {
+        complete = false;
+      } else if (card.bridge().isPresent()) {
+        String name = "VM " + vmid + ": " + key;
+        try {
+          if (at.taps().repair(vmid, card, last)) {
+            progress.line(name + " is connected to bridge '" + card.bridge().get() + "' again");
+          }
+        } catch (IOException | InvalidInput failed) {
+          progress.warn(name + " is disconnected: " + failed.getMessage());
+        }
+      }
+    }
+    return complete;
+  }
+}

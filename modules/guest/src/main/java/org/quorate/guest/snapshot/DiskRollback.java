@@ -1,0 +1,152 @@
+package org.quorate.guest.snapshot;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.process.Whole;
+import org.quorate.storage.VolumeId;
+
+/**
+ * One attempt to roll all disks of a stopped guest back. Each disk that can keep one gets a safety
+ * snapshot first; they stay until all disks are at the snapshot, or all are as they were before.
+ *
+ * <p>Safety snapshots are taken and deleted in the order of the disks, so a resumed attempt can
+ * tell where the last one ended: if the first disk has none, they were being deleted, and no disk
+ * is half-way. Otherwise all that exist hold the state before the rollback.
+ */
+public final class DiskRollback {
+  /** No snapshot of a guest can have this name. */
+  public static final String SAFETY = "before.rollback";
+
+  /** Its name in earlier releases, in qcow2 files only. */
+  private static final String FORMER_SAFETY = "before rollback";
+
+  private final DiskSnapshots snapshots;
+  private final String name;
+  private final boolean resumed;
+
+  /** Disks that can return to a safety snapshot. */
+  private final List<VolumeId> reversible = new ArrayList<>();
+
+  /** Disks that cannot (ZFS): they are rolled back last. */
+  private final List<VolumeId> irreversible = new ArrayList<>();
+
+  /** Whether the disks may be a mix; set before the first changes, reset when a direction ends. */
+  private boolean mixed;
+
+  /** Cleared once an irreversible disk may have changed. */
+  private boolean canReturn;
+
+  /**
+   * @param resumed whether an earlier attempt did not end
+   */
+  DiskRollback(DiskSnapshots snapshots, Collection<VolumeId> disks, String name, boolean resumed)
+      throws IOException {
+    this.snapshots = snapshots;
+    this.name = name;
+    this.resumed = resumed;
+    for (VolumeId volume : disks) {
+      (snapshots.of(volume).keepsNewer() ? reversible : irreversible).add(volume);
+    }
+    mixed = resumed;
+    canReturn = !resumed || irreversible.isEmpty();
+  }
+
+  /** Whether the guest has to stay locked. */
+  boolean isMixed() {
+    return mixed;
+  }
+
+  /** Deletes what other rollbacks left. Call before the configuration records this one. */
+  void prepare() throws IOException, InterruptedException {
+    if (!resumed || (!reversible.isEmpty() && !has(reversible.getFirst(), SAFETY))) {
+      deleteSafety(reversible);
+    }
+  }
+
+  /**
+   * Rolls the disks back. After a failure they are as they were, unless {@link #isMixed}.
+   *
+   * @param progress is warned of safety snapshots that stay
+   */
+  void run(Progress progress) throws IOException, InterruptedException {
+    takeSafety(progress);
+    mixed = true;
+    try {
+      for (VolumeId volume : reversible) {
+        snapshots.rollback(volume, name);
+      }
+      for (VolumeId volume : irreversible) {
+        Whole.run(() -> snapshots.rollback(volume, name));
+        canReturn = false;
+      }
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      if (canReturn) {
+        undo(progress);
+      }
+      throw failed;
+    }
+    mixed = false;
+    cleanUp(reversible, progress);
+  }
+
+  private void takeSafety(Progress progress) throws IOException, InterruptedException {
+    boolean all = false;
+    try {
+      for (VolumeId volume : reversible) {
+        if (!has(volume, SAFETY)) {
+          snapshots.take(volume, SAFETY);
+        }
+      }
+      all = true;
+    } finally {
+      if (!all && !resumed) {
+        cleanUp(reversible.reversed(), progress);
+      }
+    }
+  }
+
+  private void undo(Progress progress) {
+    try {
+      Whole.run(
+          () -> {
+            for (VolumeId volume : reversible) {
+              snapshots.rollback(volume, SAFETY);
+            }
+          });
+    } catch (IOException | InvalidInput failed) {
+      progress.warn("cannot return the disks to their former state: " + failed.getMessage());
+      return;
+    }
+    mixed = false;
+    cleanUp(reversible, progress);
+  }
+
+  /** A failure here does not change the outcome. */
+  private void cleanUp(List<VolumeId> volumes, Progress progress) {
+    try {
+      Whole.run(() -> deleteSafety(volumes));
+    } catch (IOException | InvalidInput stays) {
+      progress.warn(
+          "snapshot '" + SAFETY + "' stays until the next rollback: " + stays.getMessage());
+    }
+  }
+
+  private void deleteSafety(List<VolumeId> volumes) throws IOException, InterruptedException {
+    for (VolumeId volume : volumes) {
+      if (has(volume, SAFETY)) {
+        snapshots.of(volume).delete(SAFETY);
+      }
+      if (snapshots.of(volume).inside() && has(volume, FORMER_SAFETY)) {
+        snapshots.of(volume).delete(FORMER_SAFETY);
+      }
+    }
+  }
+
+  private boolean has(VolumeId volume, String snapshot) throws IOException, InterruptedException {
+    return snapshots.of(volume).has(snapshot);
+  }
+}

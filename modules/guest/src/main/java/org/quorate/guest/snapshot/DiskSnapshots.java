@@ -1,0 +1,278 @@
+package org.quorate.guest.snapshot;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.disk.DiskMove;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Whole;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeSnapshots;
+import org.quorate.storage.node.VolumeChains;
+import org.quorate.storage.node.VolumeChains.Kind;
+import org.quorate.storage.node.VolumeChains.Operation;
+import tools.jackson.databind.JsonNode;
+
+/** The snapshots of a guest's disks: of all, or of none. */
+public final class DiskSnapshots {
+  private final Workplace at;
+
+  public DiskSnapshots(Workplace at) {
+    this.at = at;
+  }
+
+  /**
+   * The disks that a snapshot holds, by option.
+   *
+   * @throws Refused naming a device of the host
+   */
+  public static SortedMap<String, VolumeId> disks(SortedMap<String, String> values) {
+    SortedMap<String, VolumeId> disks = new TreeMap<>();
+    for (Drive drive : Drive.in(values)) {
+      if (!drive.cdrom()) {
+        disks.put(
+            drive.key(),
+            drive
+                .volume()
+                .orElseThrow(
+                    () ->
+                        new Refused(
+                            drive.key()
+                                + " is a device of the host, which cannot have snapshots:"
+                                + " remove it first")));
+      }
+    }
+    return disks;
+  }
+
+  /** Refuses when a disk cannot have snapshots. */
+  void requireAble(SortedMap<String, VolumeId> disks) throws IOException {
+    for (Map.Entry<String, VolumeId> disk : disks.entrySet()) {
+      String key = disk.getKey();
+      VolumeId volume = disk.getValue();
+      if (volume.isBase()) {
+        throw new Refused(
+            key
+                + ": '"
+                + volume
+                + "' is a template's disk, which does not change: clone the template");
+      }
+      new VolumeChains(at.storages()).require(Operation.SNAPSHOT, volume);
+      if (at.storages().snapshots(volume).isEmpty()) {
+        String remedy =
+            key.startsWith("tpmstate")
+                ? "remove it first, or move it to thin LVM, ZFS or btrfs"
+                : "use 'qm disk move' with --format qcow2 and a storage of files";
+        throw new Refused(key + ": '" + volume + "' is raw and cannot have snapshots: " + remedy);
+      }
+    }
+  }
+
+  public VolumeSnapshots of(VolumeId volume) throws IOException {
+    return at.storages()
+        .snapshots(volume)
+        .orElseThrow(() -> new Refused("'" + volume + "' cannot have snapshots"));
+  }
+
+  public void take(VmId vmid, SortedMap<String, VolumeId> disks, String name)
+      throws IOException, InterruptedException {
+    if (at.process(vmid).isEmpty()) {
+      take(disks.values(), name);
+      return;
+    }
+    Drive.in(at.config(vmid).values())
+        .forEach(drive -> DiskMove.requireKept(drive, "make a snapshot"));
+    List<VolumeId> outside = new ArrayList<>();
+    List<Map<String, ?>> inside = new ArrayList<>();
+    Set<String> nodes = at.blocks(vmid).nodes();
+    for (Map.Entry<String, VolumeId> disk : disks.entrySet()) {
+      if (of(disk.getValue()).inside()) {
+        inside.add(
+            Map.of(
+                "type",
+                "blockdev-snapshot-internal-sync",
+                "data",
+                Map.of("device", Blocks.own(disk.getKey(), nodes), "name", name)));
+      } else {
+        outside.add(disk.getValue());
+      }
+    }
+    if (outside.isEmpty()) {
+      inside(vmid, inside);
+      return;
+    }
+    // Nothing is written while the guest stands still, and what it wrote is on its disks then.
+    at.blocks(vmid)
+        .whileStill(
+            () -> {
+              take(outside, name);
+              boolean all = false;
+              try {
+                inside(vmid, inside);
+                all = true;
+              } finally {
+                if (!all) {
+                  deleteTaken(outside, name);
+                }
+              }
+            });
+  }
+
+  private void inside(VmId vmid, List<Map<String, ?>> actions)
+      throws IOException, InterruptedException {
+    if (!actions.isEmpty()) {
+      try (QmpClient qmp = at.qmp(vmid)) {
+        qmp.execute("transaction", Map.of("actions", actions), Program.NO_LIMIT);
+      }
+    }
+  }
+
+  /** Lets a guest go on that a daemon left standing still, which ended while it took a snapshot. */
+  public void endLeftOver(VmId vmid) throws IOException, InterruptedException {
+    if (at.config(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
+      at.blocks(vmid).execute("cont", Map.of());
+    }
+  }
+
+  private void take(Collection<VolumeId> disks, String name)
+      throws IOException, InterruptedException {
+    List<VolumeId> taken = new ArrayList<>();
+    boolean all = false;
+    try {
+      for (VolumeId volume : disks) {
+        durably(
+            volume,
+            () -> {
+              of(volume).take(name);
+              taken.add(volume);
+            });
+      }
+      all = true;
+    } finally {
+      if (!all) {
+        deleteTaken(taken, name);
+      }
+    }
+  }
+
+  private void deleteTaken(List<VolumeId> disks, String name)
+      throws IOException, InterruptedException {
+    for (VolumeId volume : disks) {
+      if (of(volume).has(name)) {
+        of(volume).delete(name);
+      }
+    }
+  }
+
+  /** Removes the snapshot from each disk that has it. */
+  public void delete(VmId vmid, SortedMap<String, VolumeId> disks, String name)
+      throws IOException, InterruptedException {
+    Map<VolumeId, String> open = at.process(vmid).isEmpty() ? Map.of() : open(vmid);
+    for (VolumeId volume : disks.values()) {
+      String key = open.get(volume);
+      if (key != null && of(volume).inside()) {
+        Blocks blocks = at.blocks(vmid);
+        deleteOpen(vmid, Blocks.own(key, blocks.nodes()), name);
+      } else if (at.storages().find(volume).isPresent() && of(volume).has(name)) {
+        of(volume).delete(name);
+      }
+    }
+  }
+
+  /** What the running guest has open, with its option; disks may have moved since a snapshot. */
+  private Map<VolumeId, String> open(VmId vmid) throws IOException {
+    Map<VolumeId, String> open = new HashMap<>();
+    for (Drive drive : Drive.in(at.config(vmid).values())) {
+      drive.volume().ifPresent(volume -> open.put(volume, drive.key()));
+    }
+    return open;
+  }
+
+  private void deleteOpen(VmId vmid, String device, String name)
+      throws IOException, InterruptedException {
+    try (QmpClient qmp = at.qmp(vmid)) {
+      for (JsonNode node : qmp.execute("query-named-block-nodes", Program.NO_LIMIT)) {
+        boolean ours = node.path("node-name").asString("").equals(device);
+        for (JsonNode snapshot : node.path("image").path("snapshots")) {
+          if (ours && snapshot.path("name").asString("").equals(name)) {
+            qmp.execute(
+                "blockdev-snapshot-delete-internal-sync",
+                Map.of("device", device, "name", name),
+                Program.NO_LIMIT);
+          }
+        }
+      }
+    }
+  }
+
+  /** Refuses when a disk cannot go back to the snapshot. */
+  void require(SortedMap<String, VolumeId> disks, String name)
+      throws IOException, InterruptedException {
+    for (Map.Entry<String, VolumeId> disk : disks.entrySet()) {
+      requireUnchained(Operation.ROLL_BACK, disk.getValue(), name);
+      VolumeSnapshots snapshots = of(disk.getValue());
+      boolean has =
+          (!snapshots.inside() || at.storages().find(disk.getValue()).isPresent())
+              && snapshots.has(name);
+      String what = disk.getKey() + ": '" + disk.getValue() + "' ";
+      if (!has) {
+        throw new Refused(
+            what + "has no snapshot '" + name + "': choose another one, see 'qm listsnapshot'");
+      }
+      List<String> newer = snapshots.inTheWay(name);
+      if (!newer.isEmpty()) {
+        throw new Refused(
+            what
+                + "goes back to its newest snapshot only: delete "
+                + String.join(", ", newer)
+                + " first, with 'qm delsnapshot', or with 'zfs destroy' if another program took it");
+      }
+    }
+  }
+
+  /** Refuses a snapshot that is a member of a volume chain; one inside its top file is usable. */
+  public void requireUnchained(Operation operation, VolumeId volume, String name)
+      throws IOException, InterruptedException {
+    VolumeChains chains = new VolumeChains(at.storages());
+    if (!chains.kind(volume).equals(Optional.of(Kind.FILES)) || !of(volume).has(name)) {
+      chains.require(operation, volume);
+    }
+  }
+
+  /** Takes a snapshot of one volume that nothing writes to. */
+  public void take(VolumeId volume, String name) throws IOException, InterruptedException {
+    durably(volume, () -> of(volume).take(name));
+  }
+
+  /** Rolls back one volume that nothing uses. */
+  void rollback(VolumeId volume, String name) throws IOException, InterruptedException {
+    durably(volume, () -> of(volume).rollback(name));
+  }
+
+  /** Snapshots inside a file are written by qemu-img, whose exit code does not cover its flush. */
+  private void durably(VolumeId volume, Whole.Action change)
+      throws IOException, InterruptedException {
+    if (!of(volume).inside()) {
+      change.run();
+      return;
+    }
+    try (DurableWrites writes = DurableWrites.toExisting(at.storages().address(volume))) {
+      change.run();
+      writes.confirm();
+    }
+  }
+}

@@ -1,0 +1,412 @@
+package org.quorate.guest.snapshot;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.edit.GuestChange;
+import org.quorate.guest.lifecycle.GuestStop;
+import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.Protection;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.model.process.Whole;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains.Operation;
+
+/**
+ * States of a guest's disks and configuration to which it can go back. While one is made or
+ * removed, the configuration is locked and the snapshot's section has a {@code snapstate}, so that
+ * what a daemon's end left half done is seen.
+ */
+public final class Snapshots {
+  private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{1,39}");
+
+  /** What is being done with a snapshot: prepare, delete or rollback. */
+  public static final String STATE = "snapstate";
+
+  static final String ROLLBACK = "rollback";
+
+  /** The state of a snapshot that stayed on a failed node. */
+  public static final String LOST = LocalDisks.LOST;
+
+  private static final String PARENT = "parent";
+  private static final String LOCK = "lock";
+
+  /** Names the volume with the guest's memory. */
+  private static final String MEMORY = "vmstate";
+
+  /** What a snapshot's section has beside the guest's options. */
+  private static final Pattern OWN =
+      Pattern.compile("snaptime|snapstate|parent|vmstate|running.*|lock|unused[0-9]+");
+
+  private final Workplace at;
+  private final GuestStop stop;
+  private final DiskSnapshots disks;
+  private final Hibernation hibernation;
+
+  public Snapshots(Workplace at, GuestStop stop) {
+    this.at = at;
+    this.stop = stop;
+    this.disks = new DiskSnapshots(at);
+    this.hibernation = new Hibernation(at, stop);
+  }
+
+  /** Keeps the guest as it is under a name; of one that runs, without its memory. */
+  public void take(VmId vmid, String name, String description, Progress progress)
+      throws IOException, InterruptedException {
+    take(vmid, name, description, false, progress);
+  }
+
+  /** Whether all disks of the guest can have snapshots. */
+  public boolean arePossible(VmId vmid) throws IOException {
+    try {
+      disks.requireAble(DiskSnapshots.disks(at.config(vmid).values()));
+      return true;
+    } catch (Refused | InvalidInput why) {
+      return false;
+    }
+  }
+
+  /**
+   * Keeps the guest as it is under a name.
+   *
+   * @param memory whether a running guest's memory, too: it stands still while that is written
+   */
+  public void take(VmId vmid, String name, String description, boolean memory, Progress progress)
+      throws IOException, InterruptedException {
+    boolean reserved = name.equalsIgnoreCase("current") || name.equalsIgnoreCase("pending");
+    if (reserved || !NAME.matcher(name).matches()) {
+      throw new InvalidInput(
+          "'"
+              + Quoted.of(name)
+              + "' cannot name a snapshot: use 2 to 40 letters, digits, - and _, a letter first");
+    }
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      Workplace.requireUnlocked(vmid, config, false);
+      if (config.snapshot(name).isPresent()) {
+        throw new Refused("VM " + vmid + " has a snapshot '" + name + "' already: delete it first");
+      }
+      SortedMap<String, VolumeId> volumes = DiskSnapshots.disks(config.values());
+      disks.requireAble(volumes);
+      SortedMap<String, String> copy = options(config.values());
+      config.get(PARENT).ifPresent(parent -> copy.put(PARENT, parent));
+      copy.put("snaptime", Long.toString(Instant.now().getEpochSecond()));
+      Optional<Hibernation.Room> room =
+          memory && at.process(vmid).isPresent()
+              ? Optional.of(hibernation.room(vmid, name, config))
+              : Optional.empty();
+      room.ifPresent(made -> copy.put(MEMORY, made.volume().toString()));
+      VmConfig taken = config.with(PARENT, name).withSnapshot(name, copy, description);
+      copy.put(STATE, "prepare");
+      NewDisks fresh = NewDisks.of(at, vmid);
+      boolean done = false;
+      try (fresh) {
+        if (room.isPresent()) {
+          fresh.add(room.get().volume());
+        }
+        at.store().write(vmid, config.with(LOCK, "snapshot").withSnapshot(name, copy, description));
+        if (room.isPresent()) {
+          keep(vmid, room.get(), volumes, name, progress);
+        } else {
+          disks.take(vmid, volumes, name);
+        }
+        done = true;
+      } finally {
+        fresh.end(done);
+        at.store().conclude(vmid, done ? taken : config);
+      }
+      progress.line("snapshot '" + name + "' holds " + volumes.size() + " disks");
+    }
+  }
+
+  private void keep(
+      VmId vmid,
+      Hibernation.Room room,
+      SortedMap<String, VolumeId> volumes,
+      String name,
+      Progress progress)
+      throws IOException, InterruptedException {
+    boolean kept = false;
+    try {
+      hibernation.keep(vmid, room, () -> disks.take(vmid, volumes, name), progress);
+      kept = true;
+    } finally {
+      if (!kept) {
+        Whole.run(() -> disks.delete(vmid, volumes, name));
+      }
+    }
+  }
+
+  /** Changes what is said about a snapshot. */
+  public void describe(VmId vmid, String name, String description)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      Workplace.requireUnlocked(vmid, config, false);
+      at.store().write(vmid, config.withSnapshot(name, snapshot(vmid, config, name), description));
+    }
+  }
+
+  /**
+   * Puts disks and configuration back; a guest that runs is stopped first. Where the snapshot has
+   * the memory, the guest's next start goes on from it.
+   */
+  public void rollback(VmId vmid, String name, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      boolean repeated =
+          unfinishedRollback(config).filter(name::equals).isPresent()
+              && config.get(LOCK).orElse(ROLLBACK).equals(ROLLBACK);
+      if (!repeated) {
+        Workplace.requireUnlocked(vmid, config, false);
+        requireComplete(vmid, config, name);
+      }
+      goBack(vmid, config, name, progress);
+    }
+  }
+
+  /** Refuses a snapshot whose content is not on all disks. */
+  public static void requireComplete(VmId vmid, VmConfig config, String name) {
+    String state = snapshot(vmid, config, name).get(STATE);
+    String remedy = " it with 'qm delsnapshot " + vmid + " " + name + "'";
+    if (LOST.equals(state)) {
+      throw new Refused(
+          "snapshot '"
+              + name
+              + "' was lost in a failover: snapshots are not replicated. Delete"
+              + remedy);
+    }
+    if (state != null) {
+      throw new Refused("snapshot '" + name + "' is not whole: delete" + remedy);
+    }
+  }
+
+  /** The snapshot to which a rollback began and did not end, with or without the lock. */
+  public static Optional<String> unfinishedRollback(VmConfig config) {
+    return config.snapshots().stream()
+        .filter(name -> ROLLBACK.equals(config.snapshot(name).orElseThrow().get(STATE)))
+        .findFirst();
+  }
+
+  /** Refuses a guest whose disks may be a mix of two states. */
+  public static void requireNoUnfinishedRollback(VmId vmid, VmConfig config) {
+    Optional<String> name = unfinishedRollback(config);
+    if (name.isPresent()) {
+      throw new Refused(unfinished(vmid, name.get()));
+    }
+  }
+
+  private static String unfinished(VmId vmid, String name) {
+    return "VM %s is locked (rollback): the rollback to snapshot '%s' has not ended, and its disks may be a mix of two states. Finish it with 'qm rollback %s %s'"
+        .formatted(vmid, name, vmid, name);
+  }
+
+  /**
+   * Rolls back, or resumes a rollback that did not end. Call with the guest's lock held. The
+   * configuration stays locked for as long as the disks may be a mix of two states.
+   */
+  public void goBack(VmId vmid, VmConfig found, String name, Progress progress)
+      throws IOException, InterruptedException {
+    VmConfig config = whole(found.without(LOCK), name);
+    SortedMap<String, String> values = snapshot(vmid, config, name);
+    SortedMap<String, VolumeId> back = DiskSnapshots.disks(values);
+    disks.require(back, name);
+    for (VolumeId volume : back.values()) {
+      at.storages().requireExclusive("roll back", volume, vmid);
+    }
+    VmConfig changed = rolledBack(vmid, config, name, values);
+    if (at.process(vmid).isPresent()) {
+      stop.stop(vmid, progress);
+    }
+    DiskRollback rollback =
+        new DiskRollback(disks, back.values(), name, unfinishedRollback(found).isPresent());
+    rollback.prepare();
+    SortedMap<String, String> begun = new TreeMap<>(values);
+    begun.put(STATE, ROLLBACK);
+    at.store()
+        .write(
+            vmid,
+            config
+                .with(LOCK, ROLLBACK)
+                .withSnapshot(name, begun, config.snapshotDescription(name)));
+    NewDisks fresh = NewDisks.of(at, vmid);
+    boolean done = false;
+    try (fresh) {
+      String memory = values.get(MEMORY);
+      if (memory != null) {
+        VolumeId volume = VolumeId.parse(memory);
+        changed = hibernation.asleep(vmid, changed, volume, fresh::add, progress);
+      }
+      rollback.run(progress);
+      done = true;
+    } catch (IOException failed) {
+      throw rollback.isMixed()
+          ? new IOException(failed.getMessage() + "; " + unfinished(vmid, name), failed)
+          : failed;
+    } finally {
+      if (!rollback.isMixed()) {
+        at.store().conclude(vmid, done ? changed : config);
+      }
+      fresh.end(done);
+    }
+    progress.line("VM " + vmid + " is as it was at snapshot '" + name + "'");
+  }
+
+  /** The configuration without a note of what is being done with a snapshot. */
+  private static VmConfig whole(VmConfig config, String name) {
+    SortedMap<String, String> values = new TreeMap<>(config.snapshot(name).orElseThrow());
+    values.remove(STATE);
+    return config.withSnapshot(name, values, config.snapshotDescription(name));
+  }
+
+  private static VmConfig rolledBack(
+      VmId vmid, VmConfig config, String name, SortedMap<String, String> snapshot) {
+    SortedMap<String, String> values = options(snapshot);
+    values.put(PARENT, name);
+    Protection.keepInRollback(config, values);
+    // Tells the guest's programs that time went back.
+    values.computeIfPresent(
+        "vmgenid", (key, old) -> Flag.isOff(old) ? old : UUID.randomUUID().toString());
+    VmConfig changed = config.withValues(values).withPending(VmConfig.empty().pending());
+    // A disk that another snapshot names is kept as unused, too: it has data written since.
+    for (String key : config.values().keySet()) {
+      Optional<VolumeId> disk =
+          key.equals(MEMORY) ? Optional.empty() : GuestDisks.disk(vmid, config.values(), key);
+      if (disk.isPresent()
+          && GuestDisks.references(changed).stream().noneMatch(disk.get()::isSameAs)) {
+        changed = GuestDisks.withUnused(changed, disk.get());
+      }
+    }
+    return GuestChange.nothingLost(vmid, config, changed, new TreeSet<>());
+  }
+
+  /**
+   * Removes a snapshot.
+   *
+   * @param force also when a disk does not let go of it
+   */
+  public void delete(VmId vmid, String name, boolean force, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = at.lock(vmid)) {
+      VmConfig config = at.config(vmid);
+      boolean abandons =
+          force
+              && config.get(LOCK).isEmpty()
+              && unfinishedRollback(config).filter(name::equals).isPresent();
+      if (abandons) {
+        progress.warn(
+            "the rollback is abandoned, and the disks may be a mix of two states; their snapshot '"
+                + DiskRollback.SAFETY
+                + "' stays until the next rollback");
+      } else {
+        Workplace.requireUnlocked(vmid, config, false);
+      }
+      SortedMap<String, String> values = snapshot(vmid, config, name);
+      boolean forced = force || LOST.equals(values.get(STATE));
+      if (!forced) {
+        for (VolumeId volume : DiskSnapshots.disks(values).values()) {
+          disks.requireUnchained(Operation.DELETE_SNAPSHOT, volume, name);
+        }
+      }
+      remove(vmid, config, name, forced, progress);
+    }
+  }
+
+  /** As {@link #goBack}, to remove one. */
+  public void remove(VmId vmid, VmConfig config, String name, boolean force, Progress progress)
+      throws IOException, InterruptedException {
+    SortedMap<String, String> values = new TreeMap<>(snapshot(vmid, config, name));
+    SortedMap<String, VolumeId> of = DiskSnapshots.disks(values);
+    TreeSet<VolumeId> memory = new TreeSet<>();
+    Optional.ofNullable(values.get(MEMORY)).map(VolumeId::parse).ifPresent(memory::add);
+    VmConfig without = without(vmid, config, name, values.get(PARENT), memory);
+    values.put(STATE, "delete");
+    VmConfig begun = config.withSnapshot(name, values, config.snapshotDescription(name));
+    at.store().write(vmid, begun.with(LOCK, "snapshot-delete"));
+    boolean done = false;
+    try (NewDisks gone = NewDisks.of(at, vmid)) {
+      gone.replace(memory);
+      try {
+        delete(vmid, of, name, force, progress);
+        done = true;
+      } finally {
+        at.store().conclude(vmid, done ? without : begun);
+      }
+      gone.keepAndFree(progress);
+    }
+    progress.line("snapshot '" + name + "' is deleted");
+  }
+
+  private void delete(
+      VmId vmid, SortedMap<String, VolumeId> of, String name, boolean force, Progress progress)
+      throws IOException, InterruptedException {
+    for (Map.Entry<String, VolumeId> disk : of.entrySet()) {
+      SortedMap<String, VolumeId> one = new TreeMap<>(Map.ofEntries(disk));
+      try {
+        Whole.run(() -> disks.delete(vmid, one, name));
+      } catch (IOException | Refused | InvalidInput resists) {
+        if (!force) {
+          throw resists;
+        }
+        progress.warn(String.valueOf(resists.getMessage()));
+      }
+    }
+  }
+
+  /**
+   * The configuration without a snapshot; what came after it comes after its parent now.
+   *
+   * @param freed volumes that go with it
+   */
+  private static VmConfig without(
+      VmId vmid, VmConfig config, String name, @Nullable String parent, SortedSet<VolumeId> freed) {
+    VmConfig changed = config.withoutSnapshot(name);
+    if (config.get(PARENT).filter(name::equals).isPresent()) {
+      changed = parent == null ? changed.without(PARENT) : changed.with(PARENT, parent);
+    }
+    for (String other : changed.snapshots()) {
+      SortedMap<String, String> values = new TreeMap<>(changed.snapshot(other).orElseThrow());
+      if (name.equals(values.get(PARENT))) {
+        values.remove(PARENT);
+        if (parent != null) {
+          values.put(PARENT, parent);
+        }
+        changed = changed.withSnapshot(other, values, changed.snapshotDescription(other));
+      }
+    }
+    return GuestChange.nothingLost(vmid, config, changed, freed);
+  }
+
+  public static SortedMap<String, String> snapshot(VmId vmid, VmConfig config, String name) {
+    return config
+        .snapshot(name)
+        .orElseThrow(
+            () -> new Refused("VM " + vmid + " has no snapshot '" + Quoted.of(name) + "'"));
+  }
+
+  public static SortedMap<String, String> options(SortedMap<String, String> values) {
+    SortedMap<String, String> options = new TreeMap<>(values);
+    options.keySet().removeIf(key -> OWN.matcher(key).matches());
+    return options;
+  }
+}

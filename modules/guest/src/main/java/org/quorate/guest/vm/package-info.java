@@ -1,0 +1,3 @@
+/** Builds the operations on the QEMU virtual machines of one node. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.vm;

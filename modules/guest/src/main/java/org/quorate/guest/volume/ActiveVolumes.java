@@ -1,0 +1,74 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deactivates volumes that this node no longer uses. On shared LVM, a mapping that stays in the
+ * kernel goes stale when another node resizes or removes the volume (lvchange(8)). Failures are
+ * only logged: they must not fail a stop, and the next activation refreshes the mapping.
+ */
+public record ActiveVolumes(Workplace at) {
+  private static final Logger log = LoggerFactory.getLogger(ActiveVolumes.class);
+
+  /**
+   * Deactivates the guest's volumes, except the drives of its QEMU if that runs here. The guest may
+   * have moved to another node. Call with its lock held.
+   */
+  public void release(VmId vmid) {
+    try {
+      Optional<VmConfig> config = config(vmid);
+      if (config.isEmpty()) {
+        return;
+      }
+      SortedSet<VolumeId> idle = new TreeSet<>(GuestDisks.named(config.get()));
+      if (at.process(vmid).isPresent()) {
+        for (Drive drive : Drive.in(config.get().values())) {
+          drive.volume().ifPresent(attached -> idle.removeIf(attached::isSameAs));
+        }
+      }
+      release(vmid, idle);
+    } catch (IOException | InvalidInput unknown) {
+      log.warn("VM {}: its volumes stay active: {}", vmid, unknown.getMessage());
+    }
+  }
+
+  /** Deactivates these volumes, which the guest has used. */
+  public void release(VmId vmid, Collection<VolumeId> volumes) {
+    for (VolumeId volume : volumes) {
+      try {
+        if (!belongsToNeighbour(vmid, volume)) {
+          at.storages().deactivate(volume);
+        }
+      } catch (InvalidInput notOnThisNode) {
+        log.debug("VM {}: '{}' is not deactivated: {}", vmid, volume, notOnThisNode.getMessage());
+      } catch (IOException failed) {
+        log.warn("VM {}: '{}' stays active: {}", vmid, volume, failed.getMessage());
+      }
+    }
+  }
+
+  /** Another guest of this node may be about to open it, and deactivates it itself. */
+  private boolean belongsToNeighbour(VmId vmid, VolumeId volume) throws IOException {
+    VmId owner = volume.owner().orElse(vmid);
+    return !owner.equals(vmid) && at.store().read(owner).isPresent();
+  }
+
+  private Optional<VmConfig> config(VmId vmid) throws IOException {
+    Optional<VmConfig> here = at.store().read(vmid);
+    NodeName node = here.isPresent() ? null : at.store().everywhere().get(vmid);
+    return node == null ? here : at.store().read(node, vmid);
+  }
+}

@@ -1,0 +1,112 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeProbe;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * CD images never keep a guest from running. One whose file is gone or whose storage is unavailable
+ * is left out of the run, and stays in the configuration.
+ */
+public record CdImages(Workplace at) {
+  /** Enough to mount a network file system; a slower storage delays every start by this much. */
+  static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** The drives that hold an image. A cloud-init drive is none: the guest depends on it. */
+  public static List<Drive> in(SortedMap<String, String> values) {
+    return Drive.seen(values).stream().filter(CdImages::isImage).toList();
+  }
+
+  public static boolean isImage(Drive drive) {
+    return drive.cdrom() && drive.volume().isPresent() && !drive.isSeed();
+  }
+
+  /** Why images cannot be read on this node, by the drive's key. */
+  public SortedMap<String, String> missing(SortedMap<String, String> values)
+      throws IOException, InterruptedException {
+    Map<VolumeId, VolumeProbe.Access> images = new HashMap<>();
+    in(values).forEach(drive -> images.put(drive.volume().orElseThrow(), VolumeProbe.Access.READ));
+    SortedMap<String, String> missing = new TreeMap<>();
+    if (!images.isEmpty()) {
+      Map<VolumeId, VolumeProbe.Result> results = at.storages().probe().probeAfresh(images, LIMIT);
+      for (Drive drive : in(values)) {
+        VolumeProbe.Result result = results.get(drive.volume().orElseThrow());
+        if (result != null && result.state() != VolumeProbe.State.USABLE) {
+          missing.put(drive.key(), result.text());
+        }
+      }
+    }
+    return missing;
+  }
+
+  /** The options of a run on this node; each image that is left out gets a warning. */
+  public SortedMap<String, String> forRun(SortedMap<String, String> values, Progress progress)
+      throws IOException, InterruptedException {
+    SortedMap<String, String> missing = missing(values);
+    // A line and no warning of the task: clients take a task with warnings for one that failed.
+    missing.forEach(
+        (key, why) ->
+            progress.line("WARN: " + key + ": the CD image is ejected for this run: " + why));
+    return ejected(values, missing.keySet());
+  }
+
+  /** The options with these CD drives empty. */
+  public static SortedMap<String, String> ejected(
+      SortedMap<String, String> values, Set<String> keys) {
+    SortedMap<String, String> ejected = new TreeMap<>(values);
+    for (Drive drive : in(values)) {
+      if (keys.contains(drive.key())) {
+        ejected.put(
+            drive.key(), drive.properties().without("volume").with("file", "none").toString());
+      }
+    }
+    return ejected;
+  }
+
+  /**
+   * The drives whose image the guest does without: those that are empty in its QEMU, or would be if
+   * it started now. None for a guest of another node, or whose QEMU does not answer.
+   */
+  public Set<String> unused(VmId vmid, VmConfig config) throws IOException {
+    List<Drive> drives = in(config.values());
+    if (drives.isEmpty() || at.store().read(vmid).isEmpty()) {
+      return Set.of();
+    }
+    try {
+      return at.process(vmid).isEmpty() ? missing(config.values()).keySet() : empty(vmid, drives);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the check of the CD drives of VM " + vmid + " was stopped", stopped);
+    }
+  }
+
+  private Set<String> empty(VmId vmid, List<Drive> drives) throws InterruptedException {
+    Set<String> empty = new TreeSet<>();
+    try (QmpClient qmp = at.qmp(vmid)) {
+      for (JsonNode block : qmp.execute("query-block", Workplace.QMP_LIMIT)) {
+        if (!block.has("inserted")) {
+          empty.add(block.path("qdev").asString(""));
+        }
+      }
+    } catch (IOException silent) {
+      return Set.of();
+    }
+    empty.retainAll(drives.stream().map(Drive::key).toList());
+    return empty;
+  }
+}

@@ -1,0 +1,266 @@
+package org.quorate.guest.volume;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.blocks.InternalSnapshot;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.snapshot.DiskSnapshots;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Whole;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.QcowHeader;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeSnapshots.RawImage;
+import org.quorate.storage.image.ForeignImage;
+import org.quorate.storage.image.Image;
+import org.quorate.storage.node.VolumeChains;
+import org.quorate.storage.node.VolumeChains.Kind;
+
+/** Copies a volume that nobody writes to into a new one, by qemu-img; what is empty stays thin. */
+public final class DiskCopy {
+  private static final int STEP = 10;
+
+  private final Workplace at;
+  private final long bytesPerSecond;
+
+  public DiskCopy(Workplace at) {
+    this(at, 0);
+  }
+
+  /**
+   * @param bytesPerSecond at most, of copies on this node; 0 for no limit
+   */
+  public DiskCopy(Workplace at, long bytesPerSecond) {
+    this.at = at;
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /**
+   * @param key what the disk is called in what is told
+   * @param snapshot the state that is copied; empty for the present one
+   * @param format empty for the one it has, or the only one that the storage has
+   * @param allocated takes the new volume, also when this fails half-way
+   */
+  public Volume copy(
+      String key,
+      VolumeId from,
+      Optional<String> snapshot,
+      VmId owner,
+      StorageId target,
+      Optional<DiskFormat> format,
+      NewDisks.Taker allocated,
+      Progress progress)
+      throws IOException, InterruptedException {
+    Volume source =
+        at.storages()
+            .find(from)
+            .orElseThrow(
+                () -> new Refused(key + ": volume '" + from + "' does not exist on this node"));
+    DiskFormat wanted =
+        format.isPresent() ? format.get() : at.storages().format(target, source.format());
+    try (Source image = open(source, snapshot)) {
+      Volume made = new GuestDisks(at).allocate(target, owner, wanted, image.size(), progress);
+      allocated.add(made.id());
+      progress.line(key + ": copying '" + from + "' to '" + made.id() + "', " + image.size());
+      fill(key, image.arguments(), made, progress);
+      return made;
+    }
+  }
+
+  /**
+   * A volume or one of its snapshots, readable until it is closed.
+   *
+   * @param arguments what and where it is, for qemu-img
+   * @param size as the guest sees it
+   */
+  public record Source(List<String> arguments, DiskSize size, Closeable release)
+      implements Closeable {
+    @Override
+    public void close() throws IOException {
+      release.close();
+    }
+  }
+
+  /** Makes a volume readable; with a name, that snapshot of it. */
+  public Source open(Volume volume, Optional<String> snapshot)
+      throws IOException, InterruptedException {
+    VolumeId id = volume.id();
+    Optional<RawImage> separate =
+        snapshot.isEmpty() ? Optional.empty() : new DiskSnapshots(at).of(id).open(snapshot.get());
+    if (separate.isPresent()) {
+      RawImage raw = separate.get();
+      return new Source(List.of("-f", "raw", raw.address()), raw.size(), raw);
+    }
+    boolean opened = false;
+    try {
+      Image image = at.storages().open(id);
+      Optional<Source> grown =
+          snapshot.isEmpty() ? Optional.empty() : grownSince(volume, image, snapshot.get());
+      if (grown.isPresent()) {
+        return grown.get();
+      }
+      List<String> arguments = new ArrayList<>(List.of("-f", volume.format().word()));
+      snapshot.ifPresent(name -> arguments.addAll(List.of("-l", "snapshot.name=" + name)));
+      arguments.add(image.fileName());
+      Source source = new Source(arguments, virtualSize(volume), () -> deactivate(at, id));
+      opened = true;
+      return source;
+    } finally {
+      if (!opened) {
+        deactivate(at, id);
+      }
+    }
+  }
+
+  /** A snapshot inside a qcow2 file that has grown since; empty when it has not. */
+  private Optional<Source> grownSince(Volume volume, Image image, String snapshot)
+      throws IOException {
+    String address = image.address();
+    if (volume.format() != DiskFormat.QCOW2 || !address.startsWith("/")) {
+      return Optional.empty();
+    }
+    Path file = Path.of(address);
+    long now = volume.size().bytes();
+    DiskSize then = new DiskSize(InternalSnapshot.size(file, snapshot).orElse(now));
+    if (then.bytes() >= now) {
+      return Optional.empty();
+    }
+    InternalSnapshot cut =
+        InternalSnapshot.open(image, snapshot, then.bytes(), at.settings().run());
+    return Optional.of(new Source(cut.arguments(), then, cut));
+  }
+
+  /** A logical volume is larger than the qcow2 image on it. */
+  private DiskSize virtualSize(Volume volume) throws IOException {
+    if (!new VolumeChains(at.storages()).kind(volume.id()).equals(Optional.of(Kind.DEVICES))) {
+      return volume.size();
+    }
+    try (InputStream device = Files.newInputStream(at.storages().path(volume.id()))) {
+      return QcowHeader.parse(device.readNBytes(QcowHeader.LENGTH))
+          .map(header -> new DiskSize(header.virtualBytes()))
+          .orElseThrow(() -> new IOException("'" + volume.id() + "' holds no qcow2 image"));
+    }
+  }
+
+  /** Deactivates a volume after a copy, unless it is open. A failure does not undo the copy. */
+  public static void deactivate(Workplace at, VolumeId volume) throws IOException {
+    Optional<VmId> owner = volume.owner();
+    if (owner.isPresent()) {
+      Whole.run(() -> new ActiveVolumes(at).release(owner.get(), List.of(volume)));
+    }
+  }
+
+  /**
+   * Writes an image into a volume that was just allocated. The writes are durable when this
+   * returns, and the volume is deactivated.
+   *
+   * @param key what it is called in what is told
+   * @param image what and where it is, in qemu-img's words
+   */
+  public void fill(String key, List<String> image, Volume made, Progress progress)
+      throws IOException, InterruptedException {
+    fill(key, List.of(), image, made, progress);
+  }
+
+  /** The same for an image from outside, which qemu-img reads with limited memory. */
+  public void fill(String key, ForeignImage image, Volume made, Progress progress)
+      throws IOException, InterruptedException {
+    fill(key, ForeignImage.COPY_LAUNCHER, image.arguments(), made, progress);
+  }
+
+  private void fill(
+      String key, List<String> launcher, List<String> image, Volume made, Progress progress)
+      throws IOException, InterruptedException {
+    Image target = at.storages().open(made.id());
+    List<String> arguments = new ArrayList<>(List.of("-p", "-n", "-O", made.format().word()));
+    arguments.addAll(limited(bytesPerSecond));
+    if (at.storages().allocatesZeroed(made.id().storage())) {
+      arguments.add("--target-is-zero");
+    }
+    arguments.addAll(image);
+    arguments.add(target.fileName());
+    try (DurableWrites writes = DurableWrites.toNew(target.address())) {
+      writes.run(launcher, "convert", arguments, percent(key, progress));
+    } catch (IOException failed) {
+      throw notCopied(key, failed);
+    } finally {
+      deactivate(at, made.id());
+    }
+  }
+
+  private static IOException notCopied(String key, IOException cause) {
+    return new IOException(key + " could not be copied: " + cause.getMessage(), cause);
+  }
+
+  private static List<String> limited(long bytesPerSecond) {
+    return bytesPerSecond > 0 ? List.of("-r", Long.toString(bytesPerSecond)) : List.of();
+  }
+
+  /**
+   * Writes an image into a disk that another node made for it.
+   *
+   * @param atMost bytes a second; 0 for no limit
+   */
+  public void send(
+      String key,
+      List<String> image,
+      Mirrors.Peer peer,
+      TlsDirectory identity,
+      long atMost,
+      Progress progress)
+      throws IOException, InterruptedException {
+    List<String> arguments = new ArrayList<>(List.of("-p", "-n"));
+    arguments.addAll(limited(atMost));
+    if (peer.zeroed().contains(key)) {
+      arguments.add("--target-is-zero");
+    }
+    arguments.addAll(image);
+    String export =
+        "driver=nbd,server.type=inet,server.host="
+            + peer.address()
+            + ",server.port="
+            + peer.port()
+            + ",export="
+            + ReceivedDisks.name(key)
+            + ",tls-creds="
+            + Mirrors.TLS
+            + ",tls-hostname="
+            + peer.name();
+    try {
+      DurableWrites.convertToExport(
+          identity.object(Mirrors.TLS, "client"), arguments, export, percent(key, progress));
+    } catch (IOException failed) {
+      throw notCopied(key, failed);
+    }
+  }
+
+  /** Tells of every tenth of a copy. */
+  public static IntConsumer percent(String key, Progress progress) {
+    return new IntConsumer() {
+      private int told;
+
+      @Override
+      public void accept(int now) {
+        if (now >= told + STEP) {
+          told = now;
+          progress.line(key + ": " + now + " %");
+        }
+      }
+    };
+  }
+}

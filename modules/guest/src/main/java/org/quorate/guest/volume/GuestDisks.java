@@ -1,0 +1,231 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.PropertyString;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Storage;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+
+/** The volumes that a guest's configuration names, and how they go. */
+public final class GuestDisks {
+  private static final int MAX_UNUSED = 256;
+
+  private final Workplace at;
+
+  public GuestDisks(Workplace at) {
+    this.at = at;
+  }
+
+  /** The guest's own disk under the key; empty for other options, CDs and others' disks. */
+  public static Optional<VolumeId> disk(VmId vmid, SortedMap<String, String> values, String key) {
+    String value = values.get(key);
+    if (value == null || drive(key, value).filter(Drive::cdrom).isPresent()) {
+      return Optional.empty();
+    }
+    SortedMap<String, String> alone = new TreeMap<>();
+    alone.put(key, value);
+    return volumes(alone).stream()
+        .filter(id -> id.owner().filter(vmid::equals).isPresent())
+        .findFirst();
+  }
+
+  /** Every volume of the guest that its configuration names, snapshots and pending included. */
+  public static Set<VolumeId> owned(VmId vmid, VmConfig config) {
+    Set<VolumeId> owned = named(config);
+    owned.removeIf(volume -> volume.owner().filter(vmid::equals).isEmpty());
+    return owned;
+  }
+
+  /** Every volume that the configuration names, snapshots and pending included. */
+  public static Set<VolumeId> named(VmConfig config) {
+    Set<VolumeId> named = new HashSet<>(references(config));
+    for (String snapshot : config.snapshots()) {
+      config.snapshot(snapshot).ifPresent(values -> named.addAll(volumes(values)));
+    }
+    return named;
+  }
+
+  /** Every volume that the options in force and the pending ones name. */
+  public static Set<VolumeId> references(VmConfig config) {
+    Set<VolumeId> all = new HashSet<>(volumes(config.values()));
+    all.addAll(volumes(config.pending().values()));
+    return all;
+  }
+
+  private static Set<VolumeId> volumes(SortedMap<String, String> values) {
+    Set<VolumeId> volumes = new HashSet<>();
+    values.forEach(
+        (key, value) -> {
+          if (key.matches("unused[0-9]+|vmstate|efidisk0|tpmstate0")) {
+            volumeOf(value).ifPresent(volumes::add);
+          } else {
+            drive(key, value).flatMap(Drive::volume).ifPresent(volumes::add);
+          }
+        });
+    return volumes;
+  }
+
+  /** A drive as far as it can be read: a broken line must not stop work on the others. */
+  public static Optional<Drive> drive(String key, String value) {
+    try {
+      return Drive.of(key, value);
+    } catch (InvalidInput broken) {
+      return Optional.empty();
+    }
+  }
+
+  public static Optional<VolumeId> volumeOf(String value) {
+    try {
+      return PropertyString.parse(value, "file").get("file").map(VolumeId::parse);
+    } catch (InvalidInput broken) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Makes an empty disk after a look at the storage's room. Thin disks may promise more than there
+   * is, which is told; a full storage is refused.
+   */
+  public Volume allocate(
+      StorageId storage, VmId vmid, DiskFormat format, DiskSize size, Progress progress)
+      throws IOException, InterruptedException {
+    Storage.Space space = space(at.storages().definition(storage));
+    long free = space.available() >> 20;
+    if (space.total() > 0 && free == 0) {
+      throw new Refused("storage '" + storage + "' is full: make room there, or use another one");
+    }
+    if (space.total() > 0 && size.bytes() > space.available()) {
+      // Told, not counted: clients take a task that ends with warnings for one that failed.
+      progress.line(
+          "WARN: storage '"
+              + storage
+              + "' has "
+              + free
+              + " MiB free, less than this disk of "
+              + size
+              + " may come to need");
+    }
+    return at.storages().allocate(storage, vmid, format, size);
+  }
+
+  /**
+   * None where that says nothing of new disks: a Ceph without a manager makes them all the same.
+   */
+  private Storage.Space space(StorageDefinition storage) {
+    try {
+      return storage.offersLuns() ? Storage.Space.NONE : at.storages().space(storage);
+    } catch (IOException unknown) {
+      return Storage.Space.NONE;
+    }
+  }
+
+  /** The configuration with a volume that nothing uses any more. */
+  public static VmConfig withUnused(VmConfig config, VolumeId volume) {
+    List<String> keys = new ArrayList<>();
+    for (int n = 0; n < MAX_UNUSED; n++) {
+      keys.add("unused" + n);
+    }
+    String free =
+        keys.stream()
+            .filter(key -> config.get(key).isEmpty())
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new InvalidInput("all " + MAX_UNUSED + " unused disks are taken: delete some"));
+    return config.with(free, volume.toString());
+  }
+
+  /**
+   * Refuses to lose sight of a volume that cannot be freed now but may come back. One whose storage
+   * is defined nowhere any more can only be left.
+   */
+  public void requireFreeable(Collection<VolumeId> volumes) throws IOException {
+    requireNoNeed(volumes);
+    for (VolumeId volume : volumes) {
+      if (isStorageKnown(volume)) {
+        try {
+          var place = at.storages().address(volume);
+        } catch (InvalidInput unusable) {
+          throw new InvalidInput(
+              "'" + volume + "' cannot be freed, so nothing was changed: " + unusable.getMessage());
+        }
+      }
+    }
+  }
+
+  /** Refuses to free volumes from which linked clones were made, naming these. */
+  public void requireNoNeed(Collection<VolumeId> volumes) throws IOException {
+    for (VolumeId volume : volumes) {
+      Optional<String> need;
+      try {
+        need = at.storages().need(volume);
+      } catch (InvalidInput unusable) {
+        continue; // it cannot be freed either
+      }
+      need.ifPresent(
+          why -> {
+            throw new Refused(why);
+          });
+    }
+  }
+
+  private boolean isStorageKnown(VolumeId volume) throws IOException {
+    return at.storages().config().storage(volume.storage()).isPresent();
+  }
+
+  /**
+   * Writes a configuration that names some volumes no more, and frees them; also when the daemon
+   * dies in between.
+   */
+  public void drop(VmId vmid, VmConfig config, Collection<VolumeId> volumes, Progress progress)
+      throws IOException, InterruptedException {
+    try (NewDisks gone = NewDisks.of(at, vmid)) {
+      gone.replace(volumes);
+      at.store().write(vmid, config);
+      gone.keepAndFree(progress);
+    }
+  }
+
+  /**
+   * Frees volumes that the configuration, already written, does not name any more. One that resists
+   * is named there again.
+   */
+  void free(VmId vmid, Collection<VolumeId> volumes, Progress progress) throws IOException {
+    for (VolumeId volume : volumes) {
+      try {
+        progress.line(
+            SlowRemoval.free(at.storages(), volume)
+                ? "freed '" + volume + "'"
+                : "'"
+                    + volume
+                    + "' is being zeroed in the background; its space is free after that");
+      } catch (InvalidInput unusable) {
+        progress.warn("'" + volume + "' was left: " + unusable.getMessage());
+      } catch (IOException resists) {
+        at.store().write(vmid, withUnused(at.config(vmid), volume));
+        throw new IOException(
+            "'" + volume + "' could not be freed and is kept as unused: " + resists.getMessage(),
+            resists);
+      }
+    }
+  }
+}

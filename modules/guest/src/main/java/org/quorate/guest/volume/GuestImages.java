@@ -1,0 +1,142 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.quorate.guest.config.Drive;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
+
+/** Where the disks of a guest's drives are on this node. */
+public final class GuestImages {
+  private final Storages storages;
+  private final boolean locked;
+
+  /**
+   * @param locked whether QEMU keeps others from them
+   */
+  public GuestImages(Storages storages, boolean locked) {
+    this.storages = storages;
+    this.locked = locked;
+  }
+
+  /**
+   * The disks ready for use, by the drive's key.
+   *
+   * @throws Refused naming one that is not here
+   */
+  public Map<String, Image> of(SortedMap<String, String> values)
+      throws IOException, InterruptedException {
+    Map<String, Image> images = new HashMap<>();
+    for (Drive drive : Drive.in(values)) {
+      Optional<VolumeId> volume = drive.volume();
+      if (volume.filter(VolumeId::isBase).isPresent()) {
+        throw new Refused(
+            drive.key()
+                + ": '"
+                + volume.get()
+                + "' is a template's disk, which must not change: clone the template, or make the"
+                + " disk an ordinary one with 'qm disk move'");
+      }
+      if (volume.isPresent()) {
+        storages.requireNoBaseOfStorage(volume.get());
+      }
+      Optional<Image> image =
+          volume.isPresent()
+              ? Optional.of(storages.open(volume.get()).withLocks(locked))
+              : expected(drive);
+      if (image.isPresent()) {
+        obstacle(drive, image.get())
+            .ifPresent(
+                why -> {
+                  throw new Refused(why);
+                });
+        images.put(drive.key(), image.get());
+      }
+    }
+    return images;
+  }
+
+  /**
+   * Where the disks would be. One of a storage that is not known goes by its own name.
+   *
+   * @param missing takes a sentence for each that is not there
+   */
+  public Map<String, Image> expected(SortedMap<String, String> values, List<String> missing)
+      throws IOException {
+    Map<String, Image> images = new HashMap<>();
+    for (Drive drive : Drive.in(values)) {
+      try {
+        Optional<Image> image = expected(drive);
+        if (image.isPresent()) {
+          images.put(drive.key(), image.get());
+          obstacle(drive, image.get()).ifPresent(missing::add);
+        }
+      } catch (InvalidInput | IOException unknown) {
+        if (drive.volume().isEmpty()) {
+          throw unknown;
+        }
+        VolumeId volume = drive.volume().get();
+        missing.add(drive.key() + ": " + unknown.getMessage());
+        images.put(drive.key(), new Image(volume.toString(), DirectoryLayout.format(volume)));
+      } catch (Refused never) {
+        missing.add(String.valueOf(never.getMessage()));
+        images.put(drive.key(), new Image(drive.toString(), DiskFormat.RAW));
+      }
+    }
+    return images;
+  }
+
+  private Optional<Image> expected(Drive drive) throws IOException {
+    if (drive.volume().isPresent()) {
+      VolumeId volume = drive.volume().get();
+      return Optional.of(storages.image(volume).withLocks(locked));
+    }
+    if (drive.newDisk().isPresent()) {
+      throw new Refused(drive.key() + ": disk '" + drive + "' was never allocated: set it anew");
+    }
+    return drive.device().map(device -> new Image(device, DiskFormat.RAW).withLocks(locked));
+  }
+
+  /** swtpm would take such an image for an empty state, and overwrite it. */
+  public static String tpmNotRaw(VolumeId volume) {
+    return "tpmstate0: a TPM state in qcow2 ('%s') is not supported: convert it with 'qm disk move VMID tpmstate0 STORAGE --format raw'"
+        .formatted(volume);
+  }
+
+  private static Optional<String> obstacle(Drive drive, Image image) {
+    if (drive.bus() == Drive.Bus.TPMSTATE && image.format() != DiskFormat.RAW) {
+      return Optional.of(tpmNotRaw(drive.volume().orElseThrow()));
+    }
+    if (drive.bus() == Drive.Bus.TPMSTATE && "nfs".equals(image.layer(false).get("driver"))) {
+      // With its state exported through QEMU's own NFS client, a TPM makes a live migration fail.
+      return Optional.of(
+          "tpmstate0: the TPM cannot keep its state on '"
+              + drive
+              + "', because this node cannot mount NFS: move it with 'qm disk move'");
+    }
+    if (!image.isLocal()) {
+      return Optional.empty(); // its storage told when it was made ready
+    }
+    Path path = Path.of(image.address());
+    if (drive.volume().isPresent()) {
+      return Files.isReadable(path)
+          ? Optional.empty()
+          : Optional.of(
+              drive.key() + ": volume '" + drive.volume().get() + "' does not exist on this node");
+    }
+    return Files.exists(path)
+        ? Optional.empty()
+        : Optional.of(drive.key() + ": this node has no '" + image.address() + "'");
+  }
+}

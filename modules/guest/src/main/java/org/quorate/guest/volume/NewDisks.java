@@ -1,0 +1,229 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.NoQuorum;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.PendingAllocations.Making;
+import org.quorate.guest.recovery.OrphanedAllocations;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The disks that an operation makes, and the new guest that they may be for. Each is noted before
+ * anything is written to it, so that {@link OrphanedAllocations} can remove what a daemon that died
+ * has left. Each ends with {@link #keep} or {@link #undo}, on the thread that began; what is only
+ * closed is judged by {@link OrphanedAllocations} as well.
+ */
+public final class NewDisks implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NewDisks.class);
+
+  private final Workplace at;
+  private final boolean whole;
+  private final VmId vmid;
+  private final VmId subject;
+  private final String name;
+  private final List<VolumeId> disks = new ArrayList<>();
+  private final List<VolumeId> replaced = new ArrayList<>();
+
+  /** Says that somebody is at work; null before the first note and after the end. */
+  private GuestLocks.@Nullable Held held;
+
+  /** Set while a configuration may name them, which keeps {@link #undo} from freeing them. */
+  private boolean mayBeNamed;
+
+  /** Takes each volume as soon as it is there. */
+  @FunctionalInterface
+  public interface Taker {
+    public void add(VolumeId made) throws IOException, InterruptedException;
+  }
+
+  private NewDisks(Workplace at, boolean whole, VmId vmid, VmId subject) {
+    this.at = at;
+    this.whole = whole;
+    this.vmid = vmid;
+    this.subject = subject;
+    this.name = vmid + "." + UUID.randomUUID();
+  }
+
+  /** Disks for a guest that is there. */
+  public static NewDisks of(Workplace at, VmId vmid) {
+    return new NewDisks(at, false, vmid, vmid);
+  }
+
+  /**
+   * Takes the id of a new guest, which has nothing but a lock until its configuration is written.
+   *
+   * @param subject the guest that the task is about
+   * @throws FileAlreadyExistsException when a guest has the id
+   */
+  public static NewDisks ofNew(Workplace at, VmId vmid, String lock, VmId subject)
+      throws IOException, InterruptedException {
+    NewDisks made = new NewDisks(at, true, vmid, subject);
+    boolean taken = false;
+    try {
+      made.note();
+      at.store().create(vmid, VmConfig.empty().with("lock", lock));
+      taken = true;
+      return made;
+    } catch (FileAlreadyExistsException | NoQuorum refused) {
+      made.keep();
+      throw refused;
+    } finally {
+      if (!taken) { // the file may be there all the same: the note stays
+        made.close();
+      }
+    }
+  }
+
+  private void note() throws IOException, InterruptedException {
+    if (held == null) {
+      held = at.makers().take(vmid, at.settings().lockWait());
+    }
+    if (held == null) {
+      throw new Refused("VM " + vmid + " is still being made: try again when that has ended");
+    }
+    List<VolumeId> all = new ArrayList<>(disks);
+    all.addAll(replaced);
+    at.makings().write(name, new Making(whole, vmid, subject, all));
+  }
+
+  public void add(VolumeId made) throws IOException, InterruptedException {
+    disks.add(made);
+    note();
+  }
+
+  /**
+   * Notes disks that go as soon as no configuration names them. Every operation that frees a disk
+   * of a guest that stays passes here first.
+   *
+   * @throws Refused when the guest is protected
+   */
+  public void replace(Collection<VolumeId> old) throws IOException, InterruptedException {
+    if (!old.isEmpty()) {
+      at.store().read(vmid).ifPresent(config -> Protection.requireRemovable(vmid, config, old));
+      new StrandedDisks(at).release(vmid, old);
+      replaced.addAll(old);
+      note();
+    }
+  }
+
+  /** A configuration names the new ones and no longer those that they replace, which go. */
+  public void keepAndFree(Progress progress) throws IOException {
+    try {
+      // A new disk takes the name of a replaced one that was missing from its storage.
+      List<VolumeId> old =
+          replaced.stream().filter(one -> disks.stream().noneMatch(one::isSameAs)).toList();
+      new GuestDisks(at).free(vmid, old, progress);
+    } finally { // one that resists is named again
+      keep();
+    }
+  }
+
+  /** Whatever fails from now on, {@link OrphanedAllocations} decides which of them go. */
+  public void mayBeNamed() {
+    mayBeNamed = true;
+  }
+
+  /**
+   * Writes the configuration that names them. A write that fails may have been done, so they can be
+   * undone only when the former configuration is written again.
+   */
+  public void name(VmConfig naming, VmConfig former) throws IOException {
+    mayBeNamed = true;
+    try {
+      at.store().write(vmid, naming);
+    } catch (IOException failed) {
+      if (!(failed instanceof NoQuorum)) {
+        restore(former, failed);
+      }
+      mayBeNamed = false;
+      throw failed;
+    }
+  }
+
+  /** As {@link #name(VmConfig, VmConfig)}, in place of what the guest's file says now. */
+  public void name(VmConfig naming) throws IOException {
+    name(naming, at.config(vmid));
+  }
+
+  private void restore(VmConfig former, IOException unknown) throws IOException {
+    try {
+      at.store().conclude(vmid, former);
+    } catch (IOException still) { // people have to hear that it may have been done
+      unknown.addSuppressed(still);
+      throw unknown;
+    }
+  }
+
+  /** Whether it is unknown what the configuration says. */
+  public boolean isInDoubt() {
+    return mayBeNamed;
+  }
+
+  /** A configuration names them now, and what they replace is gone. */
+  public void keep() {
+    try {
+      at.makings().remove(name);
+    } catch (IOException harmless) { // disks that are named stay
+      log.warn("VM {}: a note of its new disks stays: {}", vmid, harmless.getMessage());
+    } finally {
+      close();
+    }
+  }
+
+  /** Lets go of the guest. */
+  @Override
+  public void close() {
+    if (held != null) {
+      held.close();
+      held = null;
+    }
+  }
+
+  /** A configuration names them now, or nothing shall be left of them. */
+  public void end(boolean kept) throws IOException {
+    if (kept) {
+      keep();
+    } else {
+      undo();
+    }
+  }
+
+  /** Frees them; a new guest goes too. What resists stays noted, and is tried again later. */
+  public void undo() throws IOException {
+    try {
+      if (mayBeNamed) {
+        return;
+      }
+      for (VolumeId disk : disks) {
+        try {
+          at.storages().freeReplaced(disk, vmid);
+        } catch (InvalidInput refused) {
+          if (at.storages().usage().of(disk).isEmpty()) {
+            throw refused;
+          }
+          log.warn("VM {}: {}", vmid, refused.getMessage());
+        }
+      }
+      if (whole) {
+        at.store().delete(vmid);
+      }
+      keep();
+    } finally {
+      close();
+    }
+  }
+}

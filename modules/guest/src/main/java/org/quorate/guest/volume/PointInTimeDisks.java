@@ -1,0 +1,311 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.blocks.PointInTimeView;
+import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
+
+/**
+ * A guest's disks as they were at one moment, whether it runs or not. While a stopped guest's are
+ * open here it cannot start.
+ */
+public final class PointInTimeDisks implements AutoCloseable {
+  /** Of files in which a running guest's old blocks are kept meanwhile. */
+  private static final String ASIDE = ".aside";
+
+  private final Workplace at;
+  private final VmId vmid;
+  private final List<Disk> disks;
+  private final Optional<Blocks> guest;
+
+  /** Whether the guest does nothing until this is closed, although it may have a QEMU. */
+  private final boolean still;
+
+  /** Has open what the guest's own QEMU has not; null before there is something. */
+  private @Nullable StorageDaemon daemon;
+
+  /** Null before it is prepared, and for a guest that does nothing. */
+  private @Nullable PointInTimeView moment;
+
+  /** Of the guest's QEMU, asked once: no disk moves while the guest's lock is held. */
+  private Set<String> nodes = Set.of();
+
+  private final List<Path> aside = new ArrayList<>();
+
+  /** Of the fleecing images, opened before their first write. */
+  private final List<DurableWrites> fleecing = new ArrayList<>();
+
+  /** Set by {@link #confirm}: the kernel reports a lost write only once. */
+  private @Nullable IOException lostWrite;
+
+  /** The volumes that the constructor activated for a stopped guest. */
+  private final List<VolumeId> activated = new ArrayList<>();
+
+  /**
+   * @param still whether the guest does nothing until this is closed
+   */
+  public PointInTimeDisks(Workplace at, VmId vmid, List<Disk> disks, boolean still)
+      throws IOException, InterruptedException {
+    this(at, vmid, disks, still, at.process(vmid).map(running -> at.blocks(vmid)));
+  }
+
+  /** Disks that the guest's QEMU, if it has one, does not have open. */
+  public static PointInTimeDisks detached(Workplace at, VmId vmid, List<Disk> disks)
+      throws IOException, InterruptedException {
+    return new PointInTimeDisks(at, vmid, disks, true, Optional.empty());
+  }
+
+  private PointInTimeDisks(
+      Workplace at, VmId vmid, List<Disk> disks, boolean still, Optional<Blocks> guest)
+      throws IOException, InterruptedException {
+    this.at = at;
+    this.vmid = vmid;
+    this.disks = disks;
+    this.still = still;
+    this.guest = guest;
+    boolean opened = false;
+    try {
+      for (Disk disk : disks) {
+        if (!isInGuest(disk)) {
+          at.storages().activate(disk.volume().id());
+        }
+        if (guest.isEmpty()) {
+          activated.add(disk.volume().id());
+          open(disk, at.storages().image(disk.volume().id()));
+        }
+      }
+      opened = true;
+    } finally {
+      if (!opened) {
+        close();
+      }
+    }
+  }
+
+  /** Whether the guest goes on meanwhile. */
+  public boolean isRunning() {
+    return guest.isPresent() && !still;
+  }
+
+  private boolean isInGuest(Disk disk) {
+    return guest.isPresent() && disk.seen();
+  }
+
+  private StorageDaemon daemon() throws IOException, InterruptedException {
+    StorageDaemon running = daemon;
+    if (running == null) {
+      running = StorageDaemon.start(at.settings().run());
+      daemon = running;
+    }
+    return running;
+  }
+
+  private void open(Disk disk, Image image) throws IOException, InterruptedException {
+    boolean readOnly = isReadOnly(disk);
+    Map<String, Object> node = image.node();
+    if (readOnly) {
+      // Hides the bitmaps stored in the image, which can be neither updated nor removed.
+      node = new HashMap<>(Map.of("driver", "raw", "file", node));
+    }
+    node.put("node-name", disk.key());
+    node.put("read-only", readOnly);
+    daemon().blocks().add(node);
+  }
+
+  /**
+   * Whether {@link #own} is read-only and so cannot store bitmaps. A template's base always is,
+   * because linked clones may have it open.
+   */
+  public boolean isReadOnly(Disk disk) throws IOException, InterruptedException {
+    return isInGuest(disk)
+        ? PointInTimeView.readOnlyNodes(guest.orElseThrow()).contains(own(disk))
+        : !disk.seen() || disk.volume().id().isBase();
+  }
+
+  /** The program that has the disk open. */
+  public Blocks blocks(Disk disk) throws IOException, InterruptedException {
+    return isInGuest(disk) ? guest.orElseThrow() : daemon().blocks();
+  }
+
+  /** The node that the disk's bitmaps are of. */
+  public String own(Disk disk) throws IOException, InterruptedException {
+    if (!isInGuest(disk)) {
+      return disk.key();
+    }
+    if (nodes.isEmpty()) {
+      nodes = guest.orElseThrow().nodes();
+    }
+    return Blocks.own(disk.key(), nodes);
+  }
+
+  /** The node that shows it as it was; call after {@link #take}. */
+  public String shown(Disk disk) throws IOException, InterruptedException {
+    PointInTimeView taken = moment;
+    return taken != null && disk.seen() ? taken.node(disk.key()) : own(disk);
+  }
+
+  /** Does all that {@link #take} needs and a guest does not notice. */
+  public void prepare() throws IOException, InterruptedException {
+    identify();
+    if (guest.isEmpty()) {
+      return;
+    }
+    SortedMap<String, PointInTimeView.Drive> drives = new TreeMap<>();
+    for (Disk disk : disks) {
+      Path old = beside(disk);
+      aside.add(old);
+      Files.deleteIfExists(old);
+      Files.createFile(old);
+      if (!still) {
+        fleecing.add(DurableWrites.toNew(old.toString()));
+      }
+      if (disk.seen()) {
+        drives.put(disk.key(), new PointInTimeView.Drive(disk.volume().size().bytes(), old));
+      }
+    }
+    if (!still) {
+      moment = PointInTimeView.prepare(guest.get(), drives);
+    }
+  }
+
+  /**
+   * Takes the moment.
+   *
+   * @param marks what else belongs to it
+   */
+  public void take(PointInTimeView.Still marks) throws IOException, InterruptedException {
+    take(marks, Map.of());
+  }
+
+  /**
+   * As {@link #take(PointInTimeView.Still)}, but preserves only the blocks that will be read.
+   *
+   * @param bitmaps by disk, the bitmap of {@link #own} that marks them; other disks are preserved
+   *     whole
+   */
+  public void take(PointInTimeView.Still marks, Map<String, String> bitmaps)
+      throws IOException, InterruptedException {
+    if (guest.isEmpty()) {
+      marks.run();
+      return;
+    }
+    PointInTimeView.Still all =
+        () -> {
+          marks.run();
+          for (Disk disk : disks) {
+            if (!disk.seen()) {
+              try (OutputStream out = Files.newOutputStream(beside(disk))) {
+                Files.copy(at.storages().path(disk.volume().id()), out);
+              }
+            }
+          }
+        };
+    if (moment == null) {
+      all.run();
+    } else {
+      moment.take(all, bitmaps);
+    }
+    for (Disk disk : disks) {
+      if (!disk.seen()) {
+        open(disk, at.storages().image(disk.volume().id()).copiedTo(beside(disk).toString()));
+      }
+    }
+  }
+
+  /** Confirms what was read so far: a fleecing image that lost a write supplies wrong blocks. */
+  public void confirm() throws IOException {
+    try {
+      for (DurableWrites image : fleecing) {
+        image.confirm();
+      }
+    } catch (IOException failed) {
+      lostWrite = failed;
+    }
+    if (lostWrite != null) {
+      throw lostWrite;
+    }
+  }
+
+  /** As {@link PointInTimeView#explain}. */
+  public IOException explain(IOException failure) {
+    PointInTimeView taken = moment;
+    return taken == null ? failure : taken.explain(failure);
+  }
+
+  private Path beside(Disk disk) throws IOException {
+    Path path = at.storages().path(disk.volume().id());
+    String name = "." + path.getFileName() + ASIDE;
+    if (Files.isRegularFile(path)) {
+      return path.resolveSibling(name);
+    }
+    // Beside a device there is only memory.
+    Path state = Files.createDirectories(at.settings().replicas());
+    return state.resolve("." + disk.volume().id().storage() + name);
+  }
+
+  /** Lets each program that has disks open prove who this node is. */
+  public void identify() throws IOException, InterruptedException {
+    try (TlsDirectory identity = at.identity()) {
+      if (guest.isPresent()) {
+        try (QmpClient qmp = guest.get().connect()) {
+          identity.offer(qmp, Mirrors.TLS, "client");
+        }
+      }
+      StorageDaemon running = daemon;
+      if (running != null) {
+        try (QmpClient qmp = running.blocks().connect()) {
+          identity.offer(qmp, Mirrors.TLS, "client");
+        }
+      }
+    }
+  }
+
+  /** The guest's disks are as if nobody had looked at them. */
+  @Override
+  public void close() throws IOException {
+    try {
+      PointInTimeView taken = moment;
+      if (taken != null && at.process(vmid).isPresent()) {
+        taken.close();
+      } else if (taken != null) {
+        taken.abandon();
+      }
+    } finally {
+      try {
+        StorageDaemon running = daemon;
+        if (running != null) {
+          running.close();
+        }
+      } finally {
+        for (DurableWrites image : fleecing) {
+          image.close();
+        }
+        for (Path old : aside) {
+          Files.deleteIfExists(old);
+        }
+        new ActiveVolumes(at).release(vmid, activated);
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package org.quorate.guest.volume;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.storage.VolumeId;
+
+/** The option {@code protection}, which disables removing a VM and its disks (qm(1)). */
+public final class Protection {
+  private Protection() {}
+
+  /**
+   * @param action completes "set its option 'protection' to 0 to …"
+   */
+  public static void requireOff(VmId vmid, VmConfig config, String action) {
+    if (config.isProtected()) {
+      throw new Refused(
+          "VM " + vmid + " is protected: set its option 'protection' to 0 to " + action);
+    }
+  }
+
+  /**
+   * Refuses a change that takes a disk out of a protected guest's option, by deleting the option or
+   * by giving it another volume. The stored configuration counts, so the same change cannot lift
+   * the protection.
+   *
+   * @param set the new values, checked
+   */
+  public static void requireDisksKept(
+      VmId vmid, VmConfig config, Collection<String> delete, Map<String, String> set) {
+    if (!config.isProtected()) {
+      return;
+    }
+    config
+        .values()
+        .forEach(
+            (key, value) -> {
+              Optional<String> disk = disk(key, value);
+              boolean replaced = set.containsKey(key) && !disk(key, set.get(key)).equals(disk);
+              if (disk.isPresent() && (delete.contains(key) || replaced)) {
+                requireOff(vmid, config, "remove its disk '" + disk.get() + "'");
+              }
+            });
+  }
+
+  /** The volume or host device of a hard disk or an unused disk; empty for other options. */
+  private static Optional<String> disk(String key, String value) {
+    if (key.matches("unused[0-9]+")) {
+      return GuestDisks.volumeOf(value)
+          .filter(volume -> !Drive.isSeedVolume(volume))
+          .map(volume -> volume.own().toString());
+    }
+    return GuestDisks.drive(key, value)
+        .filter(drive -> !drive.cdrom() && !drive.isSeed())
+        .flatMap(drive -> drive.volume().map(id -> id.own().toString()).or(drive::device));
+  }
+
+  /** The options of a snapshot that a guest is rolled back to: a rollback lifts no protection. */
+  public static void keepInRollback(VmConfig config, Map<String, String> snapshot) {
+    if (config.isProtected()) {
+      snapshot.put("protection", Flag.text(true));
+    }
+  }
+
+  /** Refuses when the guest is protected and one of the volumes is a disk. */
+  public static void requireRemovable(VmId vmid, VmConfig config, Collection<VolumeId> volumes) {
+    for (VolumeId volume : volumes) {
+      if (covers(config, volume)) {
+        requireOff(vmid, config, "remove its disk '" + volume + "'");
+      }
+    }
+  }
+
+  /**
+   * Whether the guest's volume must not be removed. Saved memory is no disk, and goes with its
+   * snapshot or its resume; a cloud-init drive is generated.
+   */
+  public static boolean covers(VmConfig config, VolumeId volume) {
+    return config.isProtected() && !Drive.isSeedVolume(volume) && !isSavedMemory(config, volume);
+  }
+
+  private static boolean isSavedMemory(VmConfig config, VolumeId volume) {
+    return Stream.concat(
+            Stream.of(config.values()),
+            config.snapshots().stream().flatMap(name -> config.snapshot(name).stream()))
+        .flatMap(values -> GuestDisks.volumeOf(values.getOrDefault("vmstate", "")).stream())
+        .anyMatch(volume::isSameAs);
+  }
+}

@@ -1,0 +1,70 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.guest.blocks.Exports;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.qemu.BlockNode;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
+
+/** New disks of stopped guests, to which the guests' nodes write over NBD with TLS. */
+public final class ReceivedDisks {
+  private final Workplace at;
+  private final Map<VmId, StorageDaemon> open = new ConcurrentHashMap<>();
+
+  public ReceivedDisks(Workplace at) {
+    this.at = at;
+  }
+
+  /** What a disk is called between the nodes. */
+  static String name(String key) {
+    return "disk-" + key;
+  }
+
+  /** Opens them; the port at that address. */
+  public int listen(VmId vmid, List<Drive> drives, String address)
+      throws IOException, InterruptedException {
+    close(vmid);
+    StorageDaemon daemon = StorageDaemon.start(at.settings().run());
+    open.put(vmid, daemon);
+    boolean listens = false;
+    try (TlsDirectory identity = at.identity()) {
+      try (QmpClient qmp = daemon.blocks().connect()) {
+        identity.offer(qmp, Mirrors.TLS, "server");
+      }
+      Exports exports = new Exports(daemon.blocks());
+      int port = exports.listen(address, Mirrors.TLS);
+      for (Drive drive : drives) {
+        VolumeId volume = drive.volume().orElseThrow();
+        Image image = at.storages().open(volume);
+        // As a plain disk, whatever it is to the guest.
+        Drive plain = Drive.of("scsi0", volume + ",cache=writeback,discard=on").orElseThrow();
+        daemon.blocks().add(BlockNode.of(plain, image, name(drive.key())));
+        exports.add(name(drive.key()));
+      }
+      listens = true;
+      return port;
+    } finally {
+      if (!listens) {
+        close(vmid);
+      }
+    }
+  }
+
+  /** Nobody writes to them any more. */
+  public void close(VmId vmid) throws IOException {
+    StorageDaemon daemon = open.remove(vmid);
+    if (daemon != null) {
+      daemon.close();
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+
+/**
+ * Disks that two guests would write to, which only a file system made for that survives. The names
+ * of LUNs and of hosts' devices do not say whose they are, and no image lock guards them. A disk
+ * with {@code shared=1} is meant to be.
+ */
+public final class SharedDiskCheck {
+  private final Workplace at;
+
+  public SharedDiskCheck(Workplace at) {
+    this.at = at;
+  }
+
+  /** What is to be said of each disk of the guest that another one has too. */
+  public List<String> of(VmId vmid, VmConfig config) throws IOException {
+    List<String> shared = new ArrayList<>();
+    for (Drive drive : Drive.seen(config.values())) {
+      other(vmid, drive)
+          .ifPresent(
+              other ->
+                  shared.add(
+                      drive.key()
+                          + ": VM "
+                          + other
+                          + " has this disk too: two systems that write to it destroy it, unless it"
+                          + " is made for that; then say shared=1"));
+    }
+    return shared;
+  }
+
+  /** The same for a disk that is given to the guest; what it has already may be changed. */
+  public Optional<VmId> otherThanOfNew(VmId vmid, Drive drive) throws IOException {
+    Optional<VmConfig> before = at.store().read(vmid);
+    return before.isPresent() && names(before.get(), drive) ? Optional.empty() : other(vmid, drive);
+  }
+
+  /** Another guest that has the disk. */
+  Optional<VmId> other(VmId vmid, Drive drive) throws IOException {
+    boolean own = drive.volume().flatMap(volume -> volume.owner()).filter(vmid::equals).isPresent();
+    boolean fresh = drive.volume().isEmpty() && drive.device().isEmpty();
+    if (own || fresh || drive.cdrom() || drive.properties().flag("shared", false)) {
+      return Optional.empty();
+    }
+    for (Map.Entry<VmId, NodeName> guest : at.store().everywhere().entrySet()) {
+      if (!guest.getKey().equals(vmid)) {
+        Optional<VmConfig> config = at.store().read(guest.getValue(), guest.getKey());
+        boolean near = guest.getValue().equals(at.settings().node()) || isSameOnAllNodes(drive);
+        if (near && config.isPresent() && names(config.get(), drive)) {
+          return Optional.of(guest.getKey());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** {@code /dev/sdb} is another disk on each node; what is named by its serial number is not. */
+  private boolean isSameOnAllNodes(Drive drive) throws IOException {
+    return drive.volume().isPresent()
+        ? at.storages()
+            .config()
+            .storage(drive.volume().get().storage())
+            .filter(storage -> storage.shared())
+            .isPresent()
+        : drive.device().filter(device -> device.startsWith("/dev/disk/by-id/")).isPresent();
+  }
+
+  private static boolean names(VmConfig config, Drive wanted) {
+    return config.values().entrySet().stream()
+        .flatMap(entry -> GuestDisks.drive(entry.getKey(), entry.getValue()).stream())
+        .filter(drive -> !drive.cdrom())
+        .anyMatch(
+            drive ->
+                drive.volume().equals(wanted.volume()) && drive.device().equals(wanted.device()));
+  }
+}

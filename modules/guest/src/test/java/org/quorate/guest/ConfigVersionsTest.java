@@ -1,0 +1,40 @@
+package org.quorate.guest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+
+class ConfigVersionsTest {
+  private static final NodeName NODE = new NodeName("node1");
+
+  @TempDir Path etcPve;
+
+  @Test
+  void aNodesGuestsAreReadWithTheirLastChange() throws IOException {
+    Path nodes = etcPve.resolve("nodes");
+    assertThat(ConfigVersions.read(nodes, NODE)).as("nobody counts").isEmpty();
+    Files.writeString(etcPve.resolve(".version"), "{\n\"starttime\": 17,\n\"vmlist\": 9\n}\n");
+    Files.writeString(
+        etcPve.resolve(".vmlist"),
+        """
+        {
+        "version": 9,
+        "ids": {
+        "100": { "node": "node1", "type": "qemu", "version": 9 },
+        "101": { "node": "node2", "type": "qemu", "version": 4 },
+        "102": { "node": "node1", "type": "lxc", "version": 5 }}
+
+        }
+        """);
+    ConfigVersions read = ConfigVersions.read(nodes, NODE).orElseThrow();
+    assertThat(read.start()).isEqualTo("17");
+    assertThat(read.guests()).isEqualTo(Map.of(new VmId(100), 9L));
+  }
+}

@@ -1,0 +1,102 @@
+package org.quorate.guest.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
+import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.storage.Volume;
+import org.quorate.testing.Suite;
+
+/** Backup and restore on LVM and ZFS, on the host that {@code bin/test-storages} sets up. */
+@Tag(Suite.KERNEL_GUESTS)
+@EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
+class KernelBackupsTest {
+  @TempDir Path dir;
+  private BackupNode node;
+
+  @BeforeEach
+  void storages() throws Exception {
+    node = new BackupNode(dir);
+    Files.createDirectories(dir.resolve("pve/priv/lock"));
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        """
+        lvm: san
+        \tvgname node1
+        \tshared 1
+        \tcontent images
+
+        lvmthin: thin
+        \tvgname node2
+        \tthinpool data
+        \tcontent images
+
+        zfspool: zfs
+        \tpool rpool/node1
+        \tsparse 1
+        \tcontent images
+        """,
+        StandardOpenOption.APPEND);
+  }
+
+  @Test
+  void volumesOnSharedLvmAreInactiveAfterEachCopy() throws Exception {
+    VmId vm = new VmId(900_136);
+    node.guests.create(vm, Map.of("scsi0", "san:0.003"), Progress.SILENT);
+    try {
+      node.at.storages().activate(node.volume(vm, "scsi0"));
+      node.io(vm, "scsi0", "write -P 7 1M 64k");
+      Path archive = node.backUp(vm);
+      assertThat(node.file(vm, "scsi0")).doesNotExist();
+      node.restore(archive, vm);
+      Path device = node.file(vm, "scsi0");
+      assertThat(device).doesNotExist();
+      Volume volume = node.at.storages().find(node.volume(vm, "scsi0")).orElseThrow();
+      try (var open =
+          new PointInTimeDisks(node.at, vm, List.of(new Disk("scsi0", volume, true)), false)) {
+        assertThat(device).exists();
+      }
+      assertThat(device).doesNotExist();
+      node.at.storages().activate(volume.id());
+      node.io(vm, "scsi0", "read -P 7 1M 64k");
+    } finally {
+      node.guests.destroy(vm, false, true, Progress.SILENT);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
+  void aGuestWithASnapshotIsReplacedAndCanTakeItAgain(String storage) throws Exception {
+    VmId vm = new VmId(900_137);
+    Map<String, String> disks =
+        Map.of("efidisk0", storage + ":1,efitype=4m", "scsi1", storage + ":0.003,backup=0");
+    node.guests.create(vm, disks, Progress.SILENT);
+    try {
+      node.io(vm, "efidisk0", "write -P 7 0 64k");
+      node.guests.snapshots().take(vm, "first", "", Progress.SILENT);
+      node.restore(node.backUp(vm), vm);
+      node.guests.snapshots().take(vm, "first", "", Progress.SILENT);
+      node.at.storages().activate(node.volume(vm, "efidisk0"));
+      node.io(vm, "efidisk0", "read -P 7 0 64k");
+      assertThat(node.at.storages().list(node.volume(vm, "scsi1").storage()))
+          .filteredOn(volume -> volume.id().owner().filter(vm::equals).isPresent())
+          .hasSize(2);
+    } finally {
+      node.guests.destroy(vm, false, true, Progress.SILENT);
+    }
+  }
+}

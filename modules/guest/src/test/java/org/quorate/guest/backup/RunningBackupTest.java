@@ -1,0 +1,278 @@
+package org.quorate.guest.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.NodeKeys;
+import org.quorate.guest.ScriptedAgent;
+import org.quorate.guest.blocks.Bitmaps;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.FailingTargets;
+import org.quorate.guest.blocks.PointInTimeView;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
+import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.storage.Volume;
+import org.quorate.testing.Suite;
+
+/** Point-in-time copies harm neither the running guest nor its host. */
+@Tag(Suite.STORAGE)
+class RunningBackupTest {
+  private static final VmId VM = new VmId(900_134);
+  private static final VmId COPY = new VmId(900_135);
+  private static final long MIB = 1 << 20;
+
+  @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
+  Path dir;
+
+  private BackupNode node;
+  private FailingTargets targets;
+
+  /** The speed limit of {@link #copy}; 0 for none. */
+  private long bytesPerSecond;
+
+  @BeforeEach
+  void aNode() throws Exception {
+    node = new BackupNode(dir);
+    targets = new FailingTargets(dir);
+    for (String name : List.of("node1", "node2", "node3")) {
+      Files.createDirectories(dir.resolve("pve/nodes/" + name));
+    }
+    new NodeKeys(dir).install();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    try {
+      for (VmId vmid : node.guests.runningHere()) {
+        node.guests.stop(vmid, true, Progress.SILENT);
+      }
+    } finally {
+      targets.release();
+    }
+  }
+
+  private void create(Map<String, String> drives) throws Exception {
+    Map<String, String> options = new HashMap<>(drives);
+    options.put("memory", "16");
+    options.put("scsihw", "virtio-scsi-single");
+    node.guests.create(VM, options, Progress.SILENT);
+  }
+
+  private PointInTimeDisks open() throws Exception {
+    return new PointInTimeDisks(node.at, VM, disks(), false);
+  }
+
+  private List<Disk> disks() throws IOException {
+    List<Disk> disks = new ArrayList<>();
+    for (Drive drive : Drive.in(node.guests.config(VM).values())) {
+      Volume volume = node.at.storages().find(drive.volume().orElseThrow()).orElseThrow();
+      disks.add(new Disk(drive.key(), volume, drive.bus().isGuests()));
+    }
+    return disks;
+  }
+
+  /** Copies the view of the first disk, or the part that a bitmap of the view marks, to a file. */
+  private Path copy(PointInTimeDisks open, Optional<String> bitmap) throws Exception {
+    Disk disk = disks().getFirst();
+    Path file = Files.createTempFile(dir, "copy", ".raw");
+    FailingTargets.run("truncate", "-s", "" + disk.volume().size().bytes(), file.toString());
+    Blocks blocks = open.blocks(disk);
+    blocks.add(Map.of("driver", "file", "node-name", "copy", "filename", file.toString()));
+    Map<String, Object> job = new HashMap<>(Map.of("device", open.shown(disk), "target", "copy"));
+    job.put("speed", bytesPerSecond);
+    job.put("sync", bitmap.isPresent() ? "bitmap" : "full");
+    bitmap.ifPresent(name -> job.putAll(Map.of("bitmap", name, "bitmap-mode", "never")));
+    try {
+      blocks.run("copy-job", "blockdev-backup", job, percent -> {});
+    } catch (IOException failed) {
+      throw open.explain(failed);
+    } finally {
+      blocks.remove("copy");
+    }
+    return file;
+  }
+
+  private static void read(Path raw, String range) throws Exception {
+    FailingTargets.run("qemu-io", "-f", "raw", "-c", "read " + range, raw.toString());
+  }
+
+  /** A guest whose 64 MiB of data lie elsewhere than the 40 MiB that fleecing can use. */
+  private Path guestWithLittleFleecingSpace(String options) throws Exception {
+    Path small = targets.tmpfs(dir.resolve("store/images/" + VM), 40);
+    create(Map.of("scsi0", "store:0.0625,cache=writeback" + options));
+    Path disk = node.file(VM, "scsi0");
+    Path elsewhere = Files.copy(disk, dir.resolve("elsewhere.raw"));
+    FailingTargets.run("mount", "--bind", elsewhere.toString(), disk.toString());
+    node.io(VM, "scsi0", "write -P 1 0 64M");
+    node.guests.start(VM, false, Progress.SILENT);
+    return small;
+  }
+
+  private static long free(Path fileSystem) throws IOException {
+    return Files.getFileStore(fileSystem).getUsableSpace();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"snapshot=1", "snapshot=1,iothread=1,format=qcow2", "ro=1,iothread=1"})
+  void aDriveThatTheGuestCannotChangeIsSavedAsItsVolumeIs(String options) throws Exception {
+    create(Map.of("scsi0", "store:0.004," + options, "scsi1", "store:0.004"));
+    node.io(VM, "scsi0", "write -P 1 0 1M");
+    node.guests.start(VM, false, Progress.SILENT);
+    Blocks blocks = node.at.blocks(VM);
+    var nodes = blocks.nodes();
+    var top = blocks.top("scsi0");
+    if (options.startsWith("snapshot")) {
+      node.guestWrites(VM, "scsi0", "-P 2 0 1M");
+    }
+    node.guestWrites(VM, "scsi1", "-P 3 0 1M");
+    node.backUp(VM);
+    node.restore(node.backUp(VM), COPY);
+    assertThat(blocks.nodes()).isEqualTo(nodes);
+    assertThat(blocks.top("scsi0")).isEqualTo(top);
+    node.io(COPY, "scsi0", "read -P 1 0 1M");
+    node.io(COPY, "scsi1", "read -P 3 0 1M");
+  }
+
+  @Test
+  void aFilterThatAnEarlierReleaseLeftOnASnapshotDriveIsRemoved() throws Exception {
+    create(Map.of("scsi0", "store:0.004,snapshot=1"));
+    node.guests.start(VM, false, Progress.SILENT);
+    Blocks blocks = node.at.blocks(VM);
+    String overlay = blocks.top("scsi0").orElseThrow();
+    blocks.add(
+        Map.of("driver", "null-co", "node-name", "moment-old-scsi0", "size", blocks.size(overlay)));
+    blocks.add(
+        Map.of(
+            "driver", "copy-before-write",
+            "node-name", "moment-for-scsi0",
+            "file", overlay,
+            "target", "moment-old-scsi0"));
+    blocks.use("scsi0", "moment-for-scsi0");
+    node.guestWrites(VM, "scsi0", "-P 2 0 1M");
+    PointInTimeView.release(blocks);
+    assertThat(blocks.top("scsi0")).contains(overlay);
+    assertThat(blocks.nodes()).noneMatch(name -> name.startsWith("moment"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ",iothread=1"})
+  void fleecingAbortsTheCopyBeforeItFillsItsFileSystem(String options) throws Exception {
+    Path small = guestWithLittleFleecingSpace(options);
+    try (PointInTimeDisks open = open()) {
+      open.prepare();
+      open.take(() -> {});
+      for (int mib = 0; mib < 64; mib += 2) {
+        node.guestWrites(VM, "scsi0", "-P 2 " + mib + "M 2M");
+        assertThat(free(small)).isGreaterThanOrEqualTo(4 * MIB);
+      }
+      assertThatThrownBy(() -> copy(open, Optional.empty()))
+          .hasMessageContaining(small + "' (4 MiB are kept free)");
+    }
+    assertThat(free(small)).isGreaterThan(39 * MIB);
+    node.guests.stop(VM, true, Progress.SILENT);
+    node.io(VM, "scsi0", "read -P 2 0 64M");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ",iothread=1"})
+  void fleecingGivesWayWhenOthersUseUpTheSpace(String options) throws Exception {
+    Path small = guestWithLittleFleecingSpace(options);
+    try (PointInTimeDisks open = open()) {
+      open.prepare();
+      open.take(() -> {});
+      node.guestWrites(VM, "scsi0", "-P 2 0 8M");
+      Files.write(small.resolve("other"), new byte[(int) (free(small) - 3 * MIB)]);
+      bytesPerSecond = 2 * MIB; // so that the copy is still running at the next check
+      assertThatThrownBy(() -> copy(open, Optional.empty())).hasMessageContaining("are kept free");
+    }
+    assertThat(free(small)).isGreaterThan(10 * MIB);
+  }
+
+  @Test
+  void withABitmapOnlyTheBlocksToBeSentAreKept() throws Exception {
+    Path small = guestWithLittleFleecingSpace(",iothread=1");
+    Disk disk = disks().getFirst();
+    try (PointInTimeDisks open = open()) {
+      Bitmaps bitmaps = new Bitmaps(open.blocks(disk));
+      bitmaps.add(open.own(disk), "changed", false);
+      node.guestWrites(VM, "scsi0", "-P 2 0 1M");
+      open.prepare();
+      node.guestWrites(VM, "scsi0", "-P 3 8M 1M");
+      open.take(() -> {}, Map.of("scsi0", "changed"));
+      bitmaps.add(open.shown(disk), "send", false);
+      bitmaps.merge(open.shown(disk), "send", open.own(disk), "changed");
+      node.guestWrites(VM, "scsi0", "-P 4 0 64M");
+      assertThat(free(small)).isGreaterThan(36 * MIB);
+      Path copy = copy(open, Optional.of("send"));
+      read(copy, "-P 2 0 1M");
+      read(copy, "-P 3 8M 1M");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raw", "qcow2"})
+  void aTemplateIsCopiedWhileItsLinkedCloneRuns(String format) throws Exception {
+    create(Map.of("scsi0", "store:0.004,format=" + format));
+    node.io(VM, "scsi0", "write -P 1 0 1M");
+    node.guests.clones().template(VM, Progress.SILENT);
+    Optional<String> same = Optional.empty();
+    var linked = new Clones.Wish(COPY, same, same, same, Optional.empty(), Optional.empty(), false);
+    node.guests.clones().clone(VM, linked, Progress.SILENT);
+    node.guests.start(COPY, false, Progress.SILENT);
+    assertThat(node.backUp(VM)).exists();
+    try (PointInTimeDisks open = open()) {
+      open.prepare();
+      open.take(() -> {});
+      read(copy(open, Optional.empty()), "-P 1 0 1M");
+    }
+  }
+
+  @Test
+  void firmwareVariablesAndTpmStateOfARunningGuestAreSavedWhileItIsFrozen() throws Exception {
+    create(
+        Map.of(
+            "agent", "1",
+            "bios", "ovmf",
+            "efidisk0", "store:1,efitype=4m",
+            "tpmstate0", "store:1,version=v2.0",
+            "ide2", "store:cloudinit"));
+    node.guests.start(VM, false, Progress.SILENT);
+    try (ScriptedAgent agent = new ScriptedAgent(Path.of(node.at.files().agent(VM)))) {
+      node.restore(node.backUp(VM), COPY);
+      assertThat(agent.commands).containsExactly("freeze", "thaw");
+    }
+    assertThat(node.file(COPY, "efidisk0")).hasSize(Files.size(node.file(VM, "efidisk0")));
+    node.guests.start(COPY, false, Progress.SILENT);
+  }
+
+  @Test
+  void aBackupWhoseStorageLosesWritesIsNotKept() throws Exception {
+    targets.fileSystem(dir.resolve("other"), 64, 8);
+    create(Map.of("scsi0", "store:0.03"));
+    node.io(VM, "scsi0", "write -P 1 0 24M");
+    assertThatThrownBy(() -> node.backUp(VM, "other", Progress.SILENT))
+        .isInstanceOf(IOException.class);
+    assertThat(dir.resolve("other/dump")).isEmptyDirectory();
+    assertThat(node.guests.config(VM).get("lock")).isEmpty();
+  }
+}

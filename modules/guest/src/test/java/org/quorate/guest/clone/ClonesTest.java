@@ -1,0 +1,254 @@
+package org.quorate.guest.clone;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.storage.DiskFormat;
+
+/** Guests made from stopped ones, with real disks. */
+class ClonesTest {
+  private static final VmId VM = new VmId(100);
+  private static final VmId COPY = new VmId(101);
+
+  @TempDir Path dir;
+  private StoppedGuests node;
+
+  @BeforeEach
+  void aGuest() throws Exception {
+    node = new StoppedGuests(dir);
+    node.create(
+        VM,
+        Map.of(
+            "name", "web",
+            "scsi0", "store:0.01,cache=writeback",
+            "scsi1", "store:0.01,format=qcow2",
+            "net0", "virtio,bridge=vmbr0",
+            "description", "notes"));
+    Files.writeString(disk("store", "100/vm-100-disk-0.raw"), "what the guest wrote");
+    try (var file = new RandomAccessFile(disk("store", "100/vm-100-disk-0.raw").toFile(), "rw")) {
+      file.setLength(11 << 20);
+    }
+  }
+
+  private Path disk(String storage, String name) {
+    return dir.resolve(storage).resolve("images").resolve(name);
+  }
+
+  private static Clones.Wish wish(Optional<String> storage, Optional<DiskFormat> format) {
+    return new Clones.Wish(
+        COPY,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        storage.map(StorageId::new),
+        format,
+        false);
+  }
+
+  private static final Clones.Wish SAME = wish(Optional.empty(), Optional.empty());
+
+  private void copy(Clones.Wish wish) throws Exception {
+    node.guests.clones().clone(VM, wish, Progress.SILENT);
+  }
+
+  @Test
+  void aCopyForAnotherNodeNeedsDisksThatItSees() {
+    Clones.Wish there =
+        new Clones.Wish(
+            COPY,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.of(new NodeName("node2")));
+    assertThatThrownBy(() -> copy(there)).hasMessageContaining("only this node has");
+    assertThat(node.file(COPY)).doesNotExist();
+  }
+
+  @Test
+  void aCloneHasItsOwnDisksAndIdentity() throws Exception {
+    Path file = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    Files.writeString(file, Files.readString(file).replaceFirst("ctime=[0-9]+", "ctime=1000"));
+    copy(SAME);
+    SortedMap<String, String> original = node.guests.config(VM).values();
+    SortedMap<String, String> values = node.guests.config(COPY).values();
+    assertThat(values)
+        .containsEntry("name", "Copy-of-VM-web")
+        .containsEntry("scsi0", "store:101/vm-101-disk-0.raw,cache=writeback,size=11M")
+        .containsEntry("scsi1", "store:101/vm-101-disk-1.qcow2,size=11M")
+        .doesNotContainKey("lock");
+    for (String own : new String[] {"net0", "smbios1", "vmgenid", "meta"}) {
+      assertThat(values.get(own)).isNotEqualTo(original.get(own));
+    }
+    assertThat(node.guests.config(COPY).description()).isEqualTo("notes\n");
+    assertThat(disk("store", "101/vm-101-disk-0.raw"))
+        .hasSameBinaryContentAs(disk("store", "100/vm-100-disk-0.raw"));
+  }
+
+  @Test
+  void aTemplateIsClonedToAnotherStorageAndFormat() throws Exception {
+    node.guests.clones().template(VM, Progress.SILENT);
+    assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+        .hasMessage("VM 100 is a template: clone it and start the clone");
+    copy(wish(Optional.of("other"), Optional.of(DiskFormat.QCOW2)));
+    assertThat(node.guests.config(COPY).values())
+        .containsEntry("scsi0", "other:101/vm-101-disk-0.qcow2,cache=writeback,size=11M")
+        .doesNotContainKey("template");
+    assertThatThrownBy(() -> copy(SAME)).hasMessage("VM 101 already exists: choose another number");
+  }
+
+  /** What a disk begins with. */
+  private static String begins(Path disk, String format) throws Exception {
+    List<String> argv = List.of("qemu-io", "-r", "-f", format, "-c", "read -v 0 16", "" + disk);
+    return Program.run(argv, Duration.ofSeconds(20)).output();
+  }
+
+  @Test
+  void aLinkedCloneNeedsItsTemplateUntilItsDisksAreWhole() throws Exception {
+    node.guests.clones().template(VM, Progress.SILENT);
+    assertThat(node.guests.config(VM).values())
+        .containsEntry("scsi0", "store:100/base-100-disk-0.raw,cache=writeback,size=11M")
+        .containsEntry("scsi1", "store:100/base-100-disk-1.qcow2,size=11M");
+    copy(SAME);
+    String linked = "store:100/base-100-disk-0.raw/101/vm-101-disk-0.qcow2";
+    assertThat(node.guests.config(COPY).values())
+        .containsEntry("scsi0", linked + ",cache=writeback,size=11M");
+    Path clone = disk("store", "101/vm-101-disk-0.qcow2");
+    assertThat(begins(clone, "qcow2")).contains("what.the.guest.w");
+    assertThat(Files.size(clone)).isLessThan(1 << 20);
+
+    String template = node.guests.config(VM).text();
+    for (ThrowingCallable removal : List.<ThrowingCallable>of(() -> destroy(VM), this::unplug)) {
+      assertThatThrownBy(removal)
+          .isInstanceOf(Refused.class)
+          .hasMessageContaining("is needed by linked clones, of VM 101: destroy them first");
+      assertThat(node.guests.config(VM).text()).isEqualTo(template);
+    }
+    node.guests.imports().rescan(COPY, false, Progress.SILENT);
+    assertThat(node.guests.config(COPY).values()).doesNotContainKey("unused0");
+
+    for (String key : List.of("scsi0", "scsi1")) {
+      node.guests
+          .disks()
+          .move(
+              COPY,
+              key,
+              new StorageId("store"),
+              Optional.empty(),
+              true,
+              Optional.empty(),
+              Progress.SILENT);
+    }
+    assertThat(node.guests.config(COPY).get("scsi0").orElseThrow()).startsWith("store:101/vm-101-");
+    destroy(VM);
+    assertThat(disk("store", "100")).doesNotExist();
+    destroy(COPY);
+    assertThat(disk("store", "")).isEmptyDirectory();
+  }
+
+  private void destroy(VmId vmid) throws Exception {
+    node.guests.destroy(vmid, true, false, Progress.SILENT);
+  }
+
+  private void unplug() throws Exception {
+    ConfigChange change =
+        new ConfigChange(Map.of(), List.of("scsi0"), List.of(), Optional.empty(), false, true);
+    node.guests.set(VM, change, Progress.SILENT);
+  }
+
+  @Test
+  void aTemplatesDisksNeverChange() throws Exception {
+    node.guests.clones().template(VM, Progress.SILENT);
+    assertThatThrownBy(() -> node.guests.snapshots().take(VM, "first", "", Progress.SILENT))
+        .hasMessageContaining("is a template's disk, which does not change");
+  }
+
+  @Test
+  void aTemplateIsAnOrdinaryGuestAgainWhenNoCloneNeedsIt() throws Exception {
+    SortedMap<String, String> before = node.guests.config(VM).values();
+    node.guests.clones().template(VM, Progress.SILENT);
+    copy(SAME);
+    ConfigChange change = ConfigChange.set(Map.of("template", "0"));
+    String template = node.guests.config(VM).text();
+    assertThatThrownBy(() -> node.guests.set(VM, change, Progress.SILENT))
+        .hasMessageContaining("is needed by linked clones, of VM 101");
+    assertThat(node.guests.config(VM).text()).isEqualTo(template);
+    destroy(COPY);
+    node.guests.set(VM, change, Progress.SILENT);
+    assertThat(node.guests.config(VM).values())
+        .containsAllEntriesOf(before)
+        .containsEntry("template", "0")
+        .doesNotContainKey("unused0");
+    assertThat(disk("store", "100/vm-100-disk-0.raw")).exists();
+  }
+
+  @Test
+  void aTemplateThatCannotBeMadeIsAsItWas() throws Exception {
+    Files.delete(disk("store", "100/vm-100-disk-1.qcow2"));
+    String before = node.guests.config(VM).text();
+    assertThatThrownBy(() -> node.guests.clones().template(VM, Progress.SILENT))
+        .hasMessage("'store:100/vm-100-disk-1.qcow2' does not exist");
+    assertThat(node.guests.config(VM).text()).isEqualTo(before);
+    assertThat(disk("store", "100/vm-100-disk-0.raw")).exists();
+  }
+
+  @Test
+  void aDiskThatShowsAFileOutsideOfItsStorageIsNotOpened() throws Exception {
+    Path secret = Files.write(dir.resolve("secret.raw"), new byte[1 << 20]);
+    Path disk = disk("store", "100/vm-100-disk-1.qcow2");
+    for (String behind : List.of(secret.toString(), "../../../secret.raw")) {
+      Files.delete(disk);
+      List<String> argv = List.of("create", "-q", "-f", "qcow2", "-F", "raw", "-b", behind);
+      List<String> all = new ArrayList<>(List.of("qemu-img"));
+      all.addAll(argv);
+      all.add(disk.toString());
+      assertThat(Program.run(all, Duration.ofSeconds(20)).errors()).isEmpty();
+      assertThatThrownBy(() -> copy(SAME))
+          .isInstanceOf(InvalidInput.class)
+          .hasMessageContaining(
+              "has the backing file '" + behind + "', which is no disk of its storage");
+      assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+          .hasMessageContaining("which is no disk of its storage");
+    }
+    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
+  }
+
+  @Test
+  void aCloneThatFailsHalfWayLeavesNothing() throws Exception {
+    byte[] bytes = Files.readAllBytes(disk("store", "100/vm-100-disk-1.qcow2"));
+    bytes[7] = 99; // a version of the format that nobody knows
+    Files.write(disk("store", "100/vm-100-disk-1.qcow2"), bytes);
+    String before = node.guests.config(VM).text();
+    assertThatThrownBy(() -> copy(SAME))
+        .isInstanceOf(IOException.class)
+        .hasMessageStartingWith("scsi1 could not be copied: qemu-img");
+    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
+    assertThat(disk("store", "101")).doesNotExist();
+    assertThat(node.guests.config(VM).text()).isEqualTo(before);
+  }
+}

@@ -1,0 +1,416 @@
+package org.quorate.guest.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.guest.BootSector;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.snapshot.DiskSnapshots;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.testing.Suite;
+
+/** Disks of guests in a real QEMU, in which only the firmware runs. */
+@Tag(Suite.GUESTS)
+@Timeout(300)
+class RunningDisksTest {
+  private static final VmId VM = new VmId(900_101);
+
+  /** A node tidies up after a guest that ended, also while the test's files are being removed. */
+  @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
+  Path dir;
+
+  private StoppedGuests node;
+
+  @BeforeEach
+  void aRunningGuest() throws Exception {
+    node = new StoppedGuests(dir);
+    node.create(
+        VM,
+        Map.of(
+            "memory",
+            "16",
+            "scsi0",
+            "store:0.01,format=qcow2",
+            "virtio1",
+            "store:0.01,iothread=1"));
+    node.guests.start(VM, false, Progress.SILENT);
+  }
+
+  @AfterEach
+  void nothingIsLeftRunning() throws Exception {
+    node.guests.stop(VM, true, Progress.SILENT);
+  }
+
+  @Test
+  void disksGrowWhileTheGuestRuns() throws Exception {
+    for (String disk : new String[] {"scsi0", "virtio1"}) {
+      node.guests.disks().resize(VM, disk, "+5M", Optional.empty(), false, Progress.SILENT);
+      assertThat(node.guests.config(VM).get(disk).orElseThrow()).endsWith("size=16M");
+    }
+    assertThat(dir.resolve("store/images/900101/vm-900101-disk-1.raw")).hasSize(16 << 20);
+    assertThat(node.guests.machines().monitor(VM, "info block -v"))
+        .containsPattern("(?s)drive-scsi0.*virtual size: 16 MiB");
+  }
+
+  private void move(String disk, String storage, String format, boolean delete) throws Exception {
+    node.guests
+        .disks()
+        .move(
+            VM,
+            disk,
+            new StorageId(storage),
+            Optional.of(DiskFormat.parse(format)),
+            delete,
+            Optional.empty(),
+            Progress.SILENT);
+  }
+
+  /** Writes as the guest itself would. */
+  private void write(String disk, String what) throws Exception {
+    String device = disk.startsWith("virtio") ? disk + "/virtio-backend" : disk;
+    for (String command : new String[] {"write " + what, "flush"}) {
+      String line = "qemu-io -d /machine/peripheral/" + device + " \"" + command + "\"";
+      assertThat(node.guests.machines().monitor(VM, line)).isEmpty();
+    }
+  }
+
+  /** Reads the volume that the configuration names. */
+  private void read(String disk, String what) throws Exception {
+    VolumeId volume =
+        VolumeId.parse(node.guests.config(VM).get(disk).orElseThrow().split(",", 2)[0]);
+    String path = node.at().storages().path(volume).toString();
+    String format = path.replaceFirst(".*\\.", "");
+    Program.Result read =
+        Program.run(
+            List.of("qemu-io", "-r", "-U", "-f", format, "-c", "read " + what, path),
+            Duration.ofSeconds(20));
+    assertThat(read.output()).contains("ops").doesNotContain("failed");
+  }
+
+  @Test
+  void disksMoveWhileTheGuestRunsWithEveryBlock() throws Exception {
+    for (String disk : new String[] {"scsi0", "virtio1"}) {
+      write(disk, "-P 5 1M 1M");
+      move(disk, "other", "raw", false);
+      read(disk, "-P 5 1M 1M");
+      write(disk, "-P 6 3M 1M");
+      move(disk, "store", "qcow2", true);
+      read(disk, "-P 6 3M 1M");
+      assertThat(node.guests.config(VM).get(disk).orElseThrow()).startsWith("store:900101/");
+      node.guests.disks().resize(VM, disk, "+1M", Optional.empty(), false, Progress.SILENT);
+    }
+    assertThat(dir.resolve("other/images")).isEmptyDirectory();
+    assertThat(node.guests.config(VM).get("unused1")).as("the first copies").isPresent();
+    node.guests.snapshots().take(VM, "moved", "", Progress.SILENT);
+    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.start(VM, false, Progress.SILENT);
+    for (String disk : new String[] {"scsi0", "virtio1"}) {
+      read(disk, "-P 5 1M 1M");
+      read(disk, "-P 6 3M 1M");
+    }
+  }
+
+  @Test
+  void aGuestThatWritesAllTheTimeOutlivesMovesThatAreStopped() throws Exception {
+    node.guests.stop(VM, true, Progress.SILENT);
+    // top: mov ax,0x301; mov cx,2; mov dx,0x80; mov bx,0x7c00; int 0x13; jmp top
+    BootSector.write(
+        dir.resolve("store/images/900101/vm-900101-disk-1.raw"),
+        "b80103b90200ba8000bb007ccd13ebf0");
+    node.guests.set(VM, ConfigChange.set(Map.of("boot", "order=virtio1")), Progress.SILENT);
+    node.guests.start(VM, false, Progress.SILENT);
+    await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> read("virtio1", "-P 0xb8 512 1"));
+
+    for (int again = 0; again < 20; again++) {
+      VmConfig config = node.guests.config(VM);
+      Drive drive = Drive.of("virtio1", config.get("virtio1").orElseThrow()).orElseThrow();
+      Volume old = node.at().storages().find(drive.volume().orElseThrow()).orElseThrow();
+      try (NewDisks made = NewDisks.of(node.at(), VM)) {
+        new DiskMove(node.at(), VM, drive, Progress.SILENT)
+            .copy(old, new StorageId("other"), Optional.empty(), 0, made);
+      }
+      DiskMove.endLeftOver(node.at(), VM, told -> {});
+    }
+
+    assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
+    assertThat(dir.resolve("other/images")).isEmptyDirectory();
+  }
+
+  @Test
+  void aStorageThatFillsUpOnTheWayIsLeftEmptyAndTheGuestGoesOn() throws Exception {
+    write("scsi0", "-P 5 1M 8M");
+    Path full = Files.createDirectories(dir.resolve("other"));
+    List<String> mount = List.of("mount", "-t", "tmpfs", "-o", "size=4M", "full", full.toString());
+    assertThat(Program.run(mount, Duration.ofSeconds(10)).errors()).isEmpty();
+    try {
+      for (String format : new String[] {"raw", "qcow2"}) {
+        assertThatThrownBy(() -> move("scsi0", "other", format, true))
+            .hasMessageContaining("No space left");
+        assertThat(full.resolve("images")).isEmptyDirectory();
+      }
+      anErrorThatQemuForgotIsMetAgain(full.resolve("copy"));
+      List<String> told = new ArrayList<>();
+      Progress telling =
+          new Progress() {
+            @Override
+            public void line(String text) {
+              told.add(text);
+            }
+
+            @Override
+            public void warn(String text) {}
+          };
+      node.guests.create(new VmId(900_102), Map.of("scsi0", "other:1"), telling);
+      assertThat(told)
+          .contains(
+              "WARN: storage 'other' has 4 MiB free, less than this disk of 1G may come to need");
+      Files.write(full.resolve("filling"), new byte[4 << 20]);
+      assertThatThrownBy(() -> move("scsi0", "other", "raw", true))
+          .hasMessageContaining("'other' is full");
+    } finally {
+      var gone = Program.run(List.of("umount", "-l", full.toString()), Duration.ofSeconds(10));
+    }
+    assertThat(node.guests.config(VM).get("lock")).isEmpty();
+    write("scsi0", "-P 6 3M 1M");
+    read("scsi0", "-P 5 1M 2M");
+    read("scsi0", "-P 6 3M 1M");
+  }
+
+  private void anErrorThatQemuForgotIsMetAgain(Path copy) throws Exception {
+    Blocks blocks = node.at().blocks(VM);
+    blocks.start(
+        "full",
+        "drive-mirror",
+        Map.of(
+            "device",
+            "drive-scsi0",
+            "target",
+            copy.toString(),
+            "format",
+            "raw",
+            "sync",
+            "full",
+            "on-target-error",
+            "stop"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> blocks.execute("query-jobs", Map.of()).toString().contains("paused"));
+    blocks.whileStill(() -> {});
+    assertThatThrownBy(() -> blocks.await("full", percent -> {}))
+        .hasMessageContaining("No space left");
+    blocks.cancel("full");
+    Files.delete(copy);
+  }
+
+  @Test
+  void aSnapshotWithMemoryRunsOnFromItsMoment() throws Exception {
+    move("virtio1", "store", "qcow2", true);
+    write("scsi0", "-P 5 1M 1M");
+    node.guests.snapshots().take(VM, "awake", "", true, Progress.SILENT);
+    VolumeId memory =
+        VolumeId.parse(
+            node.guests.config(VM).snapshot("awake").orElseThrow().getOrDefault("vmstate", ""));
+    assertThat(node.guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    write("scsi0", "-P 6 1M 1M");
+    for (int again = 0; again < 2; again++) {
+      node.guests.snapshots().rollback(VM, "awake", Progress.SILENT);
+      assertThat(node.guests.config(VM).get("lock")).contains("suspended");
+      node.guests.start(VM, false, Progress.SILENT);
+      assertThat(node.guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+      assertThat(node.guests.config(VM).get("lock")).isEmpty();
+      read("scsi0", "-P 5 1M 1M");
+    }
+    assertThat(node.at().storages().find(memory)).isPresent();
+    node.guests.snapshots().delete(VM, "awake", false, Progress.SILENT);
+    assertThat(node.at().storages().find(memory)).isEmpty();
+    assertThat(node.guests.config(VM).get("unused0")).isEmpty();
+  }
+
+  /** A daemon that died before the configuration named the copy, and one that died after. */
+  @Test
+  void aMoveThatWasLeftEndsWhereTheConfigurationSays() throws Exception {
+    for (boolean named : new boolean[] {false, true}) {
+      write("scsi0", "-P 5 1M 1M");
+      VmConfig config = node.guests.config(VM);
+      Drive drive = Drive.of("scsi0", config.get("scsi0").orElseThrow()).orElseThrow();
+      Volume old = node.at().storages().find(drive.volume().orElseThrow()).orElseThrow();
+      DiskMove move = new DiskMove(node.at(), VM, drive, Progress.SILENT);
+      NewDisks made = NewDisks.of(node.at(), VM);
+      Volume copy = move.copy(old, new StorageId("other"), Optional.empty(), 1 << 30, made);
+      made.close();
+      write("scsi0", "-P 6 3M 1M");
+      if (named) {
+        String value = drive.allocated(copy.id(), copy.size()).toString();
+        node.at().store().write(VM, config.with("scsi0", value));
+      }
+      List<String> told = new ArrayList<>();
+      DiskMove.endLeftOver(node.at(), VM, told::add);
+      assertThat(told).singleElement().asString().endsWith(named ? "is done" : "is given up");
+      assertThat(node.at().storages().find(copy.id()).isPresent()).isEqualTo(named);
+      write("scsi0", "-P 7 4M 1M");
+      read("scsi0", "-P 6 3M 1M");
+      read("scsi0", "-P 7 4M 1M");
+    }
+  }
+
+  @Test
+  void theNextDaemonLetsAGuestGoOnThatStoodStillForAMomentAndNoneThatWasPaused() throws Exception {
+    node.at()
+        .blocks(VM)
+        .whileStill(
+            () -> {
+              assertThat(state()).isEqualTo("paused");
+              node.at().blocks(VM).endStill();
+              assertThat(state()).isEqualTo("running");
+            });
+    node.guests.machines().pause(VM, true, false);
+    node.at().blocks(VM).whileStill(() -> {});
+    node.at().blocks(VM).endStill();
+    assertThat(state()).isEqualTo("paused");
+  }
+
+  @Test
+  void aGuestThatIsPausedWhileItStandsStillStaysSo() throws Exception {
+    node.at().blocks(VM).whileStill(() -> node.guests.machines().pause(VM, true, false));
+    assertThat(state()).isEqualTo("paused");
+  }
+
+  private String state() throws IOException, InterruptedException {
+    return node.guests.status(VM).run().orElseThrow().qmpStatus();
+  }
+
+  @Test
+  void aCopyThatFellBehindAfterItWasNamedIsNotTheDisk() throws Exception {
+    VmConfig config = node.guests.config(VM);
+    Drive drive = Drive.of("scsi0", config.get("scsi0").orElseThrow()).orElseThrow();
+    Volume old = node.at().storages().find(drive.volume().orElseThrow()).orElseThrow();
+    try (NewDisks made = NewDisks.of(node.at(), VM)) {
+      Volume copy =
+          new DiskMove(node.at(), VM, drive, Progress.SILENT)
+              .copy(old, new StorageId("other"), Optional.empty(), 0, made);
+      node.at()
+          .store()
+          .write(VM, GuestDisks.withUnused(Disks.renamed(config, old.id(), copy), old.id()));
+    }
+    node.at().blocks(VM).execute("job-cancel", Map.of("id", "move-scsi0"));
+    write("scsi0", "-P 6 3M 1M");
+
+    await().ignoreExceptions().untilAsserted(() -> DiskMove.endLeftOver(node.at(), VM, told -> {}));
+
+    assertThat(node.guests.config(VM).text()).isEqualTo(config.text());
+    assertThat(dir.resolve("other/images")).isEmptyDirectory();
+    read("scsi0", "-P 6 3M 1M");
+  }
+
+  @Test
+  void aRunningGuestIsKeptAndPutBack() throws Exception {
+    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.set(VM, ConfigChange.delete("virtio1"), Progress.SILENT);
+    node.guests.set(
+        VM,
+        ConfigChange.set(
+            Map.of(
+                "bios", "ovmf",
+                "efidisk0", "store:1,efitype=4m,format=qcow2",
+                "virtio2", "other:0.01,format=qcow2")),
+        Progress.SILENT);
+    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
+    node.guests.snapshots().take(VM, "second", "", Progress.SILENT);
+    assertThatThrownBy(
+            () ->
+                new DiskSnapshots(node.at())
+                    .take(VM, DiskSnapshots.disks(node.guests.config(VM).values()), "first"))
+        .hasMessageContaining("first");
+    node.guests.snapshots().delete(VM, "second", false, Progress.SILENT);
+    assertThat(node.guests.machines().monitor(VM, "info snapshots")).doesNotContain("second");
+    node.guests.snapshots().rollback(VM, "first", Progress.SILENT);
+    assertThat(node.guests.running(VM)).isFalse();
+    node.guests.start(VM, false, Progress.SILENT);
+  }
+
+  @Test
+  void aRunningGuestIsKeptOutsideOfItsImagesToo() throws Exception {
+    node.guests.stop(VM, true, Progress.SILENT);
+    move("virtio1", "sharing", "raw", true);
+    node.guests.start(VM, false, Progress.SILENT);
+    for (String disk : new String[] {"scsi0", "virtio1"}) {
+      write(disk, "-P 5 1M 1M");
+    }
+    node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
+    assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
+    for (String disk : new String[] {"scsi0", "virtio1"}) {
+      write(disk, "-P 6 1M 1M");
+    }
+    // Nothing is kept of one disk when the other one cannot be.
+    SortedMap<String, VolumeId> disks = DiskSnapshots.disks(node.guests.config(VM).values());
+    node.at().storages().snapshots(disks.get("virtio1")).orElseThrow().delete("first");
+    assertThatThrownBy(() -> new DiskSnapshots(node.at()).take(VM, disks, "first"))
+        .hasMessageContaining("first");
+    assertThat(node.at().storages().snapshots(disks.get("virtio1")).orElseThrow().has("first"))
+        .isFalse();
+    assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
+
+    node.guests.snapshots().delete(VM, "first", false, Progress.SILENT);
+    node.guests.snapshots().take(VM, "second", "", Progress.SILENT);
+    write("scsi0", "-P 7 1M 1M");
+    write("virtio1", "-P 7 1M 1M");
+    node.guests.snapshots().rollback(VM, "second", Progress.SILENT);
+    read("scsi0", "-P 6 1M 1M");
+    read("virtio1", "-P 6 1M 1M");
+  }
+
+  @Test
+  void aSnapshotAlsoGoesFromADiskThatWasReplaced() throws Exception {
+    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.set(VM, ConfigChange.delete("virtio1"), Progress.SILENT);
+    node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
+    node.guests
+        .disks()
+        .move(
+            VM,
+            "scsi0",
+            new StorageId("other"),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Progress.SILENT);
+    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.snapshots().delete(VM, "first", false, Progress.SILENT);
+    Path old = dir.resolve("store/images/900101/vm-900101-disk-0.qcow2");
+    assertThat(
+            Program.run(
+                    List.of("qemu-img", "snapshot", "-l", old.toString()), Duration.ofSeconds(10))
+                .output())
+        .isEmpty();
+  }
+}

@@ -1,0 +1,275 @@
+package org.quorate.guest.edit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.TestedQemu;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.storage.node.Storages;
+import org.quorate.testing.Patience;
+import org.quorate.testing.Suite;
+import tools.jackson.databind.JsonNode;
+
+/** Changes of a guest while a real QEMU runs it. */
+@Tag(Suite.GUESTS)
+class RunningChangeTest {
+  private static final VmId VM = new VmId(100);
+  private static final Duration LIMIT = Patience.LIMIT;
+
+  @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
+  Path dir;
+
+  private Guests guests;
+  private final List<String> told = new ArrayList<>();
+  private final Progress progress =
+      new Progress() {
+        @Override
+        public void line(String text) {
+          told.add(text);
+        }
+
+        @Override
+        public void warn(String text) {
+          told.add("WARN " + text);
+        }
+      };
+
+  @BeforeEach
+  void aGuestWithACd() throws Exception {
+    Files.createDirectories(dir.resolve("pve"));
+    Files.createDirectories(dir.resolve("store/template/iso"));
+    for (String name : List.of("a.iso", "b.iso")) {
+      try (RandomAccessFile iso =
+          new RandomAccessFile(dir.resolve("store/template/iso/" + name).toFile(), "rw")) {
+        iso.setLength(1 << 20);
+      }
+    }
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "dir: store\n\tpath " + dir.resolve("store") + "\n\tcontent images,iso\n");
+    NodeName node = new NodeName("node1");
+    guests =
+        new Guests(
+            TestedQemu.settings(node, dir.resolve("pve"), dir.resolve("run")),
+            new Storages(dir.resolve("pve/storage.cfg"), node));
+    guests.create(
+        VM,
+        Map.of(
+            "memory", "16",
+            "virtio0", "store:0.01",
+            "scsi1", "none,media=cdrom",
+            "net0", "virtio",
+            "ide2", "store:iso/a.iso,media=cdrom"),
+        Progress.SILENT);
+    guests.start(VM, false, Progress.SILENT);
+  }
+
+  @AfterEach
+  void nothingIsLeftRunning() throws Exception {
+    guests.stop(VM, true, Progress.SILENT);
+  }
+
+  private void set(String key, String value) throws Exception {
+    told.clear();
+    guests.set(VM, ConfigChange.set(Map.of(key, value)), progress);
+  }
+
+  private JsonNode ask(String command, Map<String, ?> arguments) throws Exception {
+    try (QmpClient qmp = QmpClient.connect(dir.resolve("run/qemu-server/100.qmp"), LIMIT)) {
+      return qmp.execute(command, arguments, LIMIT);
+    }
+  }
+
+  /** What lies in a drive of the running QEMU; empty when nothing does. */
+  private String medium(String drive) throws Exception {
+    for (JsonNode block : ask("query-block", Map.of())) {
+      if (("/" + block.path("qdev").asString("") + "/").contains("/" + drive + "/")) {
+        return Path.of(block.at("/inserted/image/filename").asString("")).getFileName().toString();
+      }
+    }
+    throw new AssertionError("no drive " + drive);
+  }
+
+  @Test
+  void aCdIsEjectedAndChangedAtOnce() throws Exception {
+    assertThat(medium("ide2")).isEqualTo("a.iso");
+    set("ide2", "none,media=cdrom");
+    assertThat(medium("ide2")).isEmpty();
+    assertThat(guests.config(VM).get("ide2")).contains("none,media=cdrom");
+    assertThat(guests.config(VM).pending().isEmpty()).isTrue();
+    assertThat(told).isEmpty();
+    for (String name : List.of("b.iso", "a.iso", "b.iso")) {
+      set("cdrom", "store:iso/" + name);
+      assertThat(medium("ide2")).as("%s", told).isEqualTo(name);
+      assertThat(guests.config(VM).get("ide2").orElseThrow()).contains(name);
+    }
+    set("scsi1", "store:iso/a.iso,media=cdrom");
+    assertThat(medium("scsi1")).isEqualTo("a.iso");
+    assertThat(guests.config(VM).pending().isEmpty()).isTrue();
+    assertThat(guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+  }
+
+  @Test
+  void whatMustWaitIsSaid() throws Exception {
+    guests.set(VM, ConfigChange.set(Map.of("memory", "32", "cores", "2", "name", "new")), progress);
+    assertThat(told).containsExactly("cores, memory take effect when the VM is started next");
+    set("memory", "16");
+    assertThat(told).as("as it is, so nothing waits").isEmpty();
+    assertThat(guests.config(VM).pending().values()).containsOnlyKeys("cores");
+  }
+
+  private List<String> devices() throws Exception {
+    List<String> names = new ArrayList<>();
+    ask("qom-list", Map.of("path", "/machine/peripheral"))
+        .forEach(child -> names.add(child.path("name").asString("")));
+    return names;
+  }
+
+  @Test
+  void disksAndCardsComeAtOnce() throws Exception {
+    guests.set(
+        VM,
+        ConfigChange.set(Map.of("scsi2", "store:0.01", "virtio1", "store:0.01", "net1", "virtio")),
+        progress);
+    assertThat(told).hasSize(2).allMatch(line -> line.contains("allocated"));
+    assertThat(guests.config(VM).pending().isEmpty()).isTrue();
+    assertThat(devices()).contains("scsi2", "virtio1", "net1");
+    assertThat(medium("virtio1")).isEqualTo("vm-100-disk-2.raw");
+    told.clear();
+    guests.set(VM, ConfigChange.delete("scsi2"), progress);
+    assertThat(told).isEmpty();
+    assertThat(devices()).doesNotContain("scsi2");
+    assertThat(guests.config(VM).values()).containsEntry("unused0", "store:100/vm-100-disk-1.raw");
+    guests.set(VM, ConfigChange.set(Map.of("scsi3", "store:100/vm-100-disk-1.raw")), progress);
+    assertThat(devices()).contains("scsi3");
+  }
+
+  /** This one has no system that would answer, as when it still boots. */
+  @Test
+  void aCardThatTheSystemKeepsGoesAtTheNextStart() throws Exception {
+    guests.set(VM, ConfigChange.delete("net0"), progress);
+    assertThat(told)
+        .containsExactly(
+            "net0: not while the VM runs: the VM's system does not let go of 'net0'",
+            "net0 takes effect when the VM is started next");
+    assertThat(guests.config(VM).values()).containsKey("net0");
+    assertThat(guests.config(VM).pending().deletes()).containsExactly("net0");
+  }
+
+  private void theDiskIsSlow() throws Exception {
+    JsonNode inserted =
+        ask("query-block", Map.of())
+            .valueStream()
+            .filter(block -> block.path("qdev").asString("").contains("virtio0"))
+            .findFirst()
+            .orElseThrow()
+            .path("inserted");
+    assertThat(inserted.path("bps").asLong()).isEqualTo(2 << 20);
+    assertThat(inserted.path("iops_rd").asLong()).isEqualTo(50);
+  }
+
+  @Test
+  void aCardThatIsPluggedInDisconnectedHasItsLinkDown() throws Exception {
+    ask("stop", Map.of()); // the firmware must not use the PCI ports meanwhile
+    set("net1", "virtio,link_down=1");
+    assertThat(guests.config(VM).pending().isEmpty()).as("%s", told).isTrue();
+    set("net2", "virtio");
+    assertThat(isLinkUp("net1", 0xe000)).isFalse();
+    assertThat(isLinkUp("net2", 0xe100)).isTrue();
+  }
+
+  /**
+   * QMP does not tell the link state, so this reads it as a driver would: it maps the card's legacy
+   * I/O ports, where {@code status} follows 20 common bytes and the MAC address (virtio 1.1,
+   * 5.1.4).
+   */
+  private boolean isLinkUp(String card, int port) throws Exception {
+    int function =
+        ask("qom-get", Map.of("path", "/machine/peripheral/" + card, "property", "addr")).asInt();
+    long config = 0x80000000L | (function << 8);
+    monitor("o /w 0xcf8 " + (config | 0x10)); // BAR 0
+    monitor("o /w 0xcfc " + port);
+    monitor("o /w 0xcf8 " + (config | 0x04)); // command register: enable I/O
+    monitor("o /h 0xcfc 1");
+    String status = monitor("i /h " + (port + 26)).strip();
+    assertThat(status).matches(".* = 0x000[01]");
+    return status.endsWith("1");
+  }
+
+  private String monitor(String line) throws Exception {
+    return ask("human-monitor-command", Map.of("command-line", line)).asString("");
+  }
+
+  @Test
+  void speedLinkAndBootOrderChangeAtOnce() throws Exception {
+    String disk = guests.config(VM).get("virtio0").orElseThrow();
+    set("virtio0", disk + ",mbps=2,iops_rd=50");
+    theDiskIsSlow();
+    set("net0", guests.config(VM).get("net0").orElseThrow() + ",link_down=1");
+    set("boot", "order=net0;ide2");
+    assertThat(guests.config(VM).pending().isEmpty()).isTrue();
+    assertThat(told).isEmpty();
+    for (var place : Map.of("net0", 100, "ide2", 101, "virtio0", -1).entrySet()) {
+      assertThat(
+              ask(
+                      "qom-get",
+                      Map.of(
+                          "path", "/machine/peripheral/" + place.getKey(), "property", "bootindex"))
+                  .asInt())
+          .as(place.getKey())
+          .isEqualTo(place.getValue());
+    }
+    guests.stop(VM, false, Progress.SILENT);
+    guests.start(VM, false, Progress.SILENT);
+    theDiskIsSlow();
+  }
+
+  @Test
+  void whatQemuRefusesWaitsAndIsExplained() throws Exception {
+    Files.delete(dir.resolve("store/template/iso/b.iso"));
+    Files.createDirectory(dir.resolve("store/template/iso/b.iso"));
+    set("ide2", "store:iso/b.iso,media=cdrom,size=1M");
+    assertThat(told).hasSize(2).first().asString().startsWith("ide2: not while the VM runs: ");
+    assertThat(told).last().isEqualTo("ide2 takes effect when the VM is started next");
+    assertThat(medium("ide2")).isEqualTo("a.iso");
+    assertThat(guests.config(VM).get("ide2").orElseThrow()).contains("a.iso");
+    guests.set(
+        VM,
+        new ConfigChange(Map.of(), List.of(), List.of("ide2"), Optional.empty(), false, false),
+        progress);
+    assertThat(guests.config(VM).pending().isEmpty()).isTrue();
+  }
+
+  @Test
+  void aDiskDeletedByForceIsFreedAtTheNextStart() throws Exception {
+    Path image = dir.resolve("store/images/100/vm-100-disk-0.raw");
+    guests.set(
+        VM,
+        new ConfigChange(Map.of(), List.of("virtio0"), List.of(), Optional.empty(), false, true),
+        progress);
+    assertThat(image).exists();
+    assertThat(guests.config(VM).text()).contains("delete: !virtio0");
+    guests.stop(VM, false, Progress.SILENT);
+    guests.start(VM, false, progress);
+    assertThat(image).doesNotExist();
+    assertThat(guests.config(VM).values()).doesNotContainKeys("virtio0", "unused0");
+  }
+}

@@ -1,0 +1,26 @@
+package org.quorate.guest.migration.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.TwoNodes;
+import org.quorate.testing.Suite;
+
+/** A QEMU keeps the settings of the migration that brought it; saving its memory must not. */
+@Tag(Suite.GUESTS)
+class HibernationAfterMigrationTest extends TwoNodes {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGuestThatWasMigratedHibernatesAndResumes(boolean compressed) throws Exception {
+    source.migrations().migrate(VM, NODE2, TERMS.sending(compressed, true), false, progress);
+
+    destination.hibernate(VM, Optional.empty(), progress);
+    assertThat(destination.isAsleep(VM)).isTrue();
+    destination.start(VM, false, progress);
+
+    assertThat(state(destination)).isEqualTo("running");
+  }
+}

@@ -1,0 +1,420 @@
+package org.quorate.guest.migration.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.TestedQemu;
+import org.quorate.guest.TwoNodes;
+import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.nodes.StreamAddress;
+import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.process.HostProbe;
+import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.testing.Suite;
+
+/** Real QEMUs that hand a guest to each other over TLS. */
+@Tag(Suite.GUESTS)
+class LiveMigrationTest extends TwoNodes {
+  @Test
+  void aRunningGuestMovesAndComesBack() throws Exception {
+    // The QEMU that was told of a certificate must forget it when its guest goes on without.
+    for (MigrationOptions terms :
+        List.of(
+            TERMS, TERMS.encrypted(false), TERMS.sending(true, false), TERMS.encrypted(false))) {
+      source.migrations().migrate(VM, NODE2, terms, false, progress);
+      assertThat(state(destination)).isEqualTo("running");
+      assertThat(source.running(VM)).isFalse();
+      await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+      way.set(new Direct(source));
+      destination.migrations().migrate(VM, NODE1, terms, false, progress);
+      assertThat(state(source)).isEqualTo("running");
+      await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
+      way.set(new Direct(destination));
+    }
+    log.forEach(System.out::println);
+    assertThat(source.migrations().forecast(VM).memoryBytes()).isGreaterThan(0);
+    assertThat(log).anyMatch(line -> line.startsWith("migration finished successfully"));
+  }
+
+  @Test
+  void whatCameWhileItRanMovesToo() throws Exception {
+    source.stop(VM, false, Progress.SILENT);
+    Map<String, String> room =
+        Map.of("cores", "2", "vcpus", "1", "hotplug", "disk,network,cpu,memory");
+    source.set(VM, ConfigChange.set(room), Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+    source.set(
+        VM,
+        ConfigChange.set(
+            Map.of(
+                "net2",
+                "virtio",
+                "scsi1",
+                "store:0.01",
+                "virtio4",
+                "store:0.01",
+                "vcpus",
+                "2",
+                "memory",
+                "144")),
+        progress);
+    assertThat(source.config(VM).pending().isEmpty()).as("%s", log).isTrue();
+    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    assertThat(state(destination)).isEqualTo("running");
+    way.set(new Direct(source));
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    destination.migrations().migrate(VM, NODE1, TERMS, false, progress);
+    assertThat(state(source)).isEqualTo("running");
+  }
+
+  @Test
+  void whatTheOtherNodeLacksIsSaidBeforeAnythingIsDone() throws Exception {
+    Files.createDirectories(dir.resolve("pve/mapping"));
+    Path names = dir.resolve("pve/mapping/dir.cfg");
+    Files.writeString(names, "data\n\tmap node=node1,path=/srv\n");
+    source.stop(VM, false, Progress.SILENT);
+    source.set(VM, ConfigChange.set(Map.of("virtiofs0", "data")), Progress.SILENT);
+    assertThat(source.migrationConditions().reasons(VM, source.config(VM), NODE2, false))
+        .containsExactly(
+            "virtiofs0: mapping 'data' has nothing for node 'node2': add a map for it");
+  }
+
+  private static int version(Path qemu) throws Exception {
+    return HostProbe.of(qemu).host().version().major();
+  }
+
+  @Test
+  @Tag(Suite.OTHER_QEMU)
+  void aGuestMovesToANodeWhoseQemuIsNewer() throws Exception {
+    Path system = TestedQemu.SYSTEMS;
+    assumeTrue(version(TestedQemu.BINARY) != version(system), "only one QEMU is tested");
+    boolean newer = version(TestedQemu.BINARY) > version(system);
+    source.stop(VM, false, Progress.SILENT);
+    source = node(NODE1, "run1", newer ? system : TestedQemu.BINARY);
+    destination = node(NODE2, "run2", newer ? TestedQemu.BINARY : system);
+    way.set(new Direct(destination));
+    source.start(VM, false, Progress.SILENT);
+    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    assertThat(state(destination)).isEqualTo("running");
+    writes("run2");
+  }
+
+  private ProcessHandle qemu(String run) {
+    try {
+      String pid = Files.readString(dir.resolve(run).resolve("qemu-server/100.pid")).strip();
+      return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+    } catch (IOException gone) {
+      throw new IllegalStateException(gone);
+    }
+  }
+
+  private void stays(String why) throws Exception {
+    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+        .isInstanceOf(IOException.class)
+        .hasMessageStartingWith("migration aborted, VM 100 stays on this node: ")
+        .hasMessageContaining(why);
+    assertThat(state(source)).isEqualTo("running");
+    assertThat(source.config(VM).get("lock")).isEmpty();
+    assertThat(destination.running(VM)).isFalse();
+    assertThat(dir.resolve("run2/qemu-server")).isEmptyDirectory();
+  }
+
+  @Test
+  void withoutQuorumAtTheCommitTheGuestGoesOnWhereItWas() throws Exception {
+    way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
+    stays("no quorum");
+    quorate = true;
+  }
+
+  @Test
+  void aTargetThatRefusesChangesNothing() throws Exception {
+    Files.delete(dir.resolve("pve/nodes/node2/pve-ssl.key"));
+    stays("pve-ssl.key' is missing");
+  }
+
+  /** The move asks it again for a minute. */
+  @Test
+  void aNodeWhoseDaemonIsStartingIsNotRefusedBeforehand() {
+    InvocationHandler starting =
+        (proxy, method, arguments) -> {
+          throw new Target.Unreached("node2: Connection refused");
+        };
+    way.set(
+        (Target)
+            Proxy.newProxyInstance(
+                Target.class.getClassLoader(), new Class<?>[] {Target.class}, starting));
+    assertThatCode(() -> source.migrationConditions().check(VM, NODE2, false))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aNodeWithAnothersCertificateIsSentNothing() throws Exception {
+    for (String file : List.of("pve-ssl.pem", "pve-ssl.key")) {
+      Files.copy(
+          dir.resolve("pve/nodes/node1").resolve(file),
+          dir.resolve("pve/nodes/node2").resolve(file),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
+    stays("the stream ended");
+  }
+
+  @Test
+  void aGuestWhoseNewQemuDiedComesBack() throws Exception {
+    way.set(
+        new Disturbed(
+            new Direct(destination),
+            () -> {},
+            () -> {
+              assertThat(dir.resolve("pve/nodes/node2/qemu-server/100.conf"))
+                  .as("the commit")
+                  .exists();
+              ProcessHandle there = qemu("run2");
+              there.destroyForcibly();
+              await().atMost(LIMIT).until(() -> !there.isAlive());
+            }));
+    stays("could not let the VM run");
+    assertThat(source.everywhere().get(VM)).isEqualTo(NODE1);
+  }
+
+  /** The way to a target whose QEMU has everything and cannot say so. */
+  private static final class Muffled implements Target {
+    private final Target way;
+    private final boolean answers;
+    private final AtomicReference<StreamProxy> proxy = new AtomicReference<>();
+
+    Muffled(Target way, boolean answers) {
+      this.way = way;
+      this.answers = answers;
+    }
+
+    @Override
+    public StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
+        throws IOException {
+      StreamOptions oneConnection = options.offeringMultifd(false);
+      proxy.set(new StreamProxy(way.prepare(migration, hardware, oneConnection)));
+      return proxy.get().streamAddress();
+    }
+
+    @Override
+    public void tell(Migration migration) throws IOException {
+      if (!answers) {
+        throw new Unreached("silent");
+      }
+      way.tell(migration);
+    }
+
+    @Override
+    public Resumption resume(Migration migration) throws IOException {
+      return way.resume(migration);
+    }
+
+    @Override
+    public boolean drop(Migration migration) throws IOException {
+      return way.drop(migration);
+    }
+  }
+
+  private static String loaded(QmpClient qmp) throws Exception {
+    return qmp.execute("query-status", LIMIT).path("status").asString("")
+        + " "
+        + qmp.execute("query-migrate", LIMIT).path("status").asString("");
+  }
+
+  /** Writes to the guest's disk as the guest itself would. */
+  private void writes(String run) throws Exception {
+    Path socket = dir.resolve(run).resolve("qemu-server/100.qmp");
+    try (QmpClient qmp = QmpClient.connect(socket, LIMIT)) {
+      String write = "qemu-io -d /machine/peripheral/virtio0/virtio-backend \"write 0 512\"";
+      qmp.execute("human-monitor-command", Map.of("command-line", write), LIMIT);
+      assertThat(qmp.execute("query-status", LIMIT).path("status").asString(""))
+          .isEqualTo("running");
+    }
+  }
+
+  @Test
+  void aStreamThatIsCutAtItsLastMomentLeavesTheGuestItsDisks() throws Exception {
+    Muffled muffled = new Muffled(new Direct(destination), true);
+    way.set(muffled);
+    Thread cut =
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  Path socket = dir.resolve("run2/qemu-server/100.qmp");
+                  await().atMost(LIMIT).until(() -> muffled.proxy.get() != null);
+                  await()
+                      .atMost(LIMIT)
+                      .ignoreExceptions()
+                      .until(
+                          () -> {
+                            try (QmpClient qmp = QmpClient.connect(socket, LIMIT)) {
+                              return loaded(qmp).equals("paused completed");
+                            }
+                          });
+                  try {
+                    muffled.proxy.get().close();
+                  } catch (IOException closed) {
+                    throw new IllegalStateException(closed);
+                  }
+                });
+    stays("the stream ended");
+    cut.join();
+    writes("run1");
+  }
+
+  @Test
+  void aTargetThatFallsSilentAtTheLastMomentDoesNotKeepTheGuestStandingStill() throws Exception {
+    Muffled muffled = new Muffled(new Direct(destination), false);
+    way.set(muffled);
+    stays("node 'node2' does not answer any more");
+    writes("run1");
+    muffled.proxy.get().close();
+  }
+
+  @Test
+  void severalGuestsMayBeOnTheirWayAtOnce() throws Exception {
+    Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    Files.writeString(config, Files.readString(config) + "lock: migrate\n");
+    String line = Files.readString(Path.of("/proc/" + qemu("run1").pid() + "/cmdline"));
+    Hardware hardware = Hardware.of(List.of(line.split("\0")));
+    Migration migration = new Migration(VM, MigrationId.of(1), NODE1);
+    StreamAddress first =
+        destination.migrations().prepare(migration, hardware, StreamOptions.USUAL);
+    Guests third = node(NODE2, "run3");
+    StreamAddress second = third.migrations().prepare(migration, hardware, StreamOptions.USUAL);
+    assertThat(second.port())
+        .isGreaterThan(first.port())
+        .isLessThanOrEqualTo(StreamAddress.LAST_PORT);
+    assertThat(third.migrations().drop(VM, migration.id())).isTrue();
+    assertThat(destination.migrations().drop(VM, migration.id())).isTrue();
+  }
+
+  @Test
+  void aStartEndsAQemuThatWaits() throws Exception {
+    Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    Files.writeString(config, Files.readString(config) + "lock: migrate\n");
+    String line = Files.readString(Path.of("/proc/" + qemu("run1").pid() + "/cmdline"));
+    Hardware hardware = Hardware.of(List.of(line.split("\0")));
+    StreamAddress streamAddress =
+        destination
+            .migrations()
+            .prepare(new Migration(VM, MigrationId.of(1), NODE1), hardware, StreamOptions.USUAL);
+    assertThat(streamAddress.port()).isBetween(StreamAddress.FIRST_PORT, StreamAddress.LAST_PORT);
+    assertThat(destination.running(VM)).as("it waits").isFalse();
+    ProcessHandle waiting = qemu("run2");
+    source.stop(VM, true, Progress.SILENT);
+    Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
+    destination.start(VM, true, Progress.SILENT);
+    assertThat(state(destination)).isEqualTo("running");
+    assertThat(qemu("run2").pid()).isNotEqualTo(waiting.pid());
+  }
+
+  @Test
+  void aSourceIsNotToldThatNothingIsLeftWhileAQemuLives() throws Exception {
+    MigrationId unknown = MigrationId.of(7);
+    assertThat(destination.migrations().drop(VM, unknown)).as("none is here").isTrue();
+    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    assertThat(destination.migrations().drop(VM, unknown)).as("it is its guest").isFalse();
+    Path file = dir.resolve("pve/nodes/node2/qemu-server/100.conf");
+    Files.move(file, dir.resolve("pve/nodes/node1/qemu-server/100.conf"));
+    quorate = false;
+    assertThatThrownBy(() -> destination.migrations().drop(VM, unknown))
+        .isInstanceOf(IOException.class);
+    assertThat(destination.running(VM)).as("what is not seen may be this node's").isTrue();
+    quorate = true;
+    assertThat(destination.migrations().drop(VM, unknown)).isTrue();
+    assertThat(destination.running(VM)).isFalse();
+  }
+
+  @Test
+  void aGuestThatEndsWhileNothingCanBeWrittenIsUnlockedLater() throws Exception {
+    Path directory = dir.resolve("run1/qemu-server");
+    Files.writeString(directory.resolve("100.outgoing"), "node2 0000000000000001 WAITING\n");
+    ProcessHandle qemu = qemu("run1");
+    qemu.destroyForcibly();
+    await().atMost(LIMIT).until(() -> !qemu.isAlive());
+    await()
+        .during(Duration.ofSeconds(7))
+        .atMost(LIMIT)
+        .until(() -> Files.exists(directory.resolve("100.outgoing")));
+    Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    Files.writeString(config, Files.readString(config) + "lock: migrate\n");
+    source.adopt((vmid, what) -> {});
+    await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
+    await().atMost(LIMIT).until(() -> !Files.exists(directory.resolve("100.outgoing")));
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void aTargetThatHeardOfNothingRemembersAndStartsTheGuestAtOnce() throws Exception {
+    Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    source.stop(VM, true, Progress.SILENT);
+    Path mark = dir.resolve("run2/qemu-server/100.incoming");
+    Files.createDirectories(mark.getParent());
+    Files.writeString(mark, "node1 0000000000000001 WAITING\n");
+    Files.writeString(config, Files.readString(config) + "lock: migrate\n");
+    Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
+    assertThat(destination.migrations().resume(VM, MigrationId.of(1), true))
+        .as("it never ran here")
+        .isEqualTo(Target.Resumption.RETURNED);
+    assertThat(config).exists();
+    Files.writeString(mark, "node1 0000000000000001 WAITING\n");
+    Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
+    destination.start(VM, true, Progress.SILENT);
+    assertThat(destination.running(VM)).isTrue();
+    assertThat(mark).doesNotExist();
+  }
+
+  @Test
+  void aTargetThatEndedItsQemuForSilenceStillKnowsThatTheGuestNeverRanThere() throws Exception {
+    Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    Files.writeString(config, Files.readString(config) + "lock: migrate\n");
+    String line = Files.readString(Path.of("/proc/" + qemu("run1").pid() + "/cmdline"));
+    Hardware hardware = Hardware.of(List.of(line.split("\0")));
+    Migration migration = new Migration(VM, MigrationId.of(1), NODE1);
+    var unused = destination.migrations().prepare(migration, hardware, StreamOptions.USUAL);
+    ProcessHandle waiting = qemu("run2");
+    destination.adopt((vmid, what) -> {});
+    await().atMost(Incoming.SILENCE_MAX.plus(LIMIT)).until(() -> !waiting.isAlive());
+    Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
+    assertThat(destination.migrations().resume(VM, migration.id(), true))
+        .isEqualTo(Target.Resumption.RETURNED);
+    assertThat(config).exists();
+    assertThat(destination.migrations().drop(VM, migration.id())).isTrue();
+    assertThat(dir.resolve("run2/qemu-server")).isEmptyDirectory();
+  }
+
+  @Test
+  void conditionsAreSaidBeforeAnythingIsDone() {
+    assertThatThrownBy(() -> source.migrationConditions().check(VM, NODE1, false))
+        .hasMessage("VM 100 is on node 'node1' already");
+    assertThatThrownBy(() -> source.migrationConditions().check(VM, new NodeName("node9"), false))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining("node9");
+  }
+}

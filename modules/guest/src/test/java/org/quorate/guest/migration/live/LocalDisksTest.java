@@ -1,0 +1,238 @@
+package org.quorate.guest.migration.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.TwoNodes;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.TargetStorages;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.testing.Suite;
+
+/** Running guests that move with the disks that only their node has. */
+@Tag(Suite.GUESTS)
+class LocalDisksTest extends TwoNodes {
+  /** Adds disks that only the guest's node has, and starts it again. */
+  private void withOwnDisks() throws Exception {
+    source.stop(VM, false, Progress.SILENT);
+    source.set(
+        VM,
+        ConfigChange.set(
+            Map.of("scsi0", "own:0.01,format=qcow2", "virtio1", "own:0.01,iothread=1")),
+        Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+  }
+
+  private static void write(Guests node, String pattern) throws Exception {
+    for (String device : List.of("scsi0", "virtio1/virtio-backend")) {
+      for (String command : List.of("write " + pattern, "flush")) {
+        String line = "qemu-io -d /machine/peripheral/" + device + " \"" + command + "\"";
+        assertThat(node.machines().monitor(VM, line)).isEmpty();
+      }
+    }
+  }
+
+  private void read(NodeName node, String pattern) throws Exception {
+    read(node, pattern, "vm-100-disk-0.qcow2", "vm-100-disk-1.raw");
+  }
+
+  private void read(NodeName node, String pattern, String... files) throws Exception {
+    for (String file : files) {
+      Path disk = dir.resolve("own-" + node + "/images/100/" + file);
+      Program.Result read =
+          Program.run(
+              List.of(
+                  "qemu-io",
+                  "-r",
+                  "-U",
+                  "-f",
+                  file.replaceFirst(".*\\.", ""),
+                  "-c",
+                  "read " + pattern,
+                  disk.toString()),
+              LIMIT);
+      assertThat(read.output()).as(file + read.errors()).contains("ops").doesNotContain("failed");
+    }
+  }
+
+  @Test
+  void disksThatOnlyTheSourceHasMoveWithTheGuest() throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("on a local storage");
+    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    assertThat(state(destination)).isEqualTo("running");
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    assertThat(dir.resolve("own-node1/images")).isEmptyDirectory();
+    write(destination, "-P 6 3M 1M");
+    read(NODE2, "-P 5 1M 1M");
+    read(NODE2, "-P 6 3M 1M");
+    way.set(new Direct(source));
+    destination.migrations().migrate(VM, NODE1, TERMS.withLocalDisks(), false, progress);
+    await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
+    read(NODE1, "-P 6 3M 1M");
+    assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();
+  }
+
+  /** Where a disk is, by the guest's configuration. */
+  private String disk(Guests node, String key) throws Exception {
+    return node.config(VM).get(key).orElseThrow().replaceFirst(",.*", "");
+  }
+
+  private void nothingIsLeft(String... storages) {
+    for (String storage : storages) {
+      Path images = dir.resolve(storage + "/images");
+      assertThat(images.toFile().list())
+          .satisfiesAnyOf(list -> assertThat(list).isNull(), list -> assertThat(list).isEmpty());
+    }
+    for (String run : List.of("run1", "run2")) {
+      assertThat(dir.resolve(run + "/quorate/moves"))
+          .satisfiesAnyOf(
+              moves -> assertThat(moves).doesNotExist(),
+              moves -> assertThat(moves).isEmptyDirectory());
+    }
+  }
+
+  @Test
+  void disksGoToOtherStoragesWithARunningGuestAndWithAStoppedOne() throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    // The storages change their names on the way, and one disk that both nodes see goes along.
+    TargetStorages there = TargetStorages.parse("own:other,store:own");
+    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(there), false, progress);
+    assertThat(disk(destination, "scsi0")).isEqualTo("other:100/vm-100-disk-0.qcow2");
+    assertThat(disk(destination, "virtio1")).isEqualTo("other:100/vm-100-disk-1.raw");
+    // Not 0 or 1: the configuration still said those of disks that only the source had.
+    assertThat(disk(destination, "virtio0")).isEqualTo("own:100/vm-100-disk-2.raw");
+    nothingIsLeft("own-node1", "store");
+    write(destination, "-P 6 3M 1M");
+    destination.stop(VM, false, Progress.SILENT);
+
+    way.set(new Direct(source));
+    TargetStorages back = TargetStorages.parse("other:own,own:store");
+    destination.move(VM, NODE1, TERMS.withLocalDisks(back), false, progress);
+    assertThat(source.config(VM).get("lock")).isEmpty();
+    assertThat(disk(source, "scsi0")).isEqualTo("own:100/vm-100-disk-0.qcow2");
+    assertThat(disk(source, "virtio0")).isEqualTo("store:100/vm-100-disk-0.raw");
+    read(NODE1, "-P 5 1M 1M");
+    read(NODE1, "-P 6 3M 1M");
+    nothingIsLeft("own-node2", "other-node2");
+    source.start(VM, false, Progress.SILENT);
+    assertThat(state(source)).isEqualTo("running");
+  }
+
+  @Test
+  void aStoppedGuestStaysWithItsDisksWhenTheyCannotBeCopied() throws Exception {
+    withOwnDisks();
+    source.stop(VM, false, Progress.SILENT);
+    String before = source.config(VM).text();
+    way.set(
+        new Disturbed(new Direct(destination), () -> {}, () -> {}) {
+          @Override
+          public int openDisks(Migration migration) throws IOException {
+            int unused = super.openDisks(migration);
+            return 1; // nobody listens there
+          }
+        });
+    MigrationOptions other = TERMS.withLocalDisks(TargetStorages.parse("other"));
+    assertThatThrownBy(() -> source.move(VM, NODE2, other, false, progress))
+        .isInstanceOf(IOException.class);
+    assertThat(source.config(VM).text()).isEqualTo(before);
+    nothingIsLeft("own-node2", "other-node2");
+    source.start(VM, false, Progress.SILENT);
+  }
+
+  @Test
+  void aLinkedCloneLeavesItsTemplateBehind() throws Exception {
+    VmId template = new VmId(101);
+    source.stop(VM, false, Progress.SILENT);
+    source.destroy(VM, true, false, Progress.SILENT);
+    source.create(
+        template, Map.of("memory", "16", "scsi0", "own:0.01,format=qcow2"), Progress.SILENT);
+    Path disk = dir.resolve("own-node1/images/101/vm-101-disk-0.qcow2");
+    List<String> written = List.of("qemu-io", "-c", "write -P 5 1M 1M", disk.toString());
+    assertThat(Program.run(written, LIMIT).output()).contains("ops");
+    source.clones().template(template, Progress.SILENT);
+    Optional<String> same = Optional.empty();
+    Clones.Wish linked =
+        new Clones.Wish(VM, same, same, same, Optional.empty(), Optional.empty(), false);
+    source.clones().clone(template, linked, Progress.SILENT);
+    assertThat(source.config(VM).get("scsi0").orElseThrow()).startsWith("own:101/base-101-disk-0");
+    source.start(VM, false, Progress.SILENT);
+    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    assertThat(destination.config(VM).get("scsi0").orElseThrow())
+        .startsWith("own:100/vm-100-disk-0.qcow2,");
+    read(NODE2, "-P 5 1M 1M", "vm-100-disk-0.qcow2");
+    source.destroy(template, true, false, Progress.SILENT);
+    assertThat(dir.resolve("own-node1/images")).isEmptyDirectory();
+  }
+
+  @Test
+  void disksStayWithAGuestThatStays() throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
+    assertThatThrownBy(
+            () -> source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+        .hasMessageContaining("no quorum");
+    quorate = true;
+    assertThat(state(source)).isEqualTo("running");
+    assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();
+    write(source, "-P 6 3M 1M");
+    read(NODE1, "-P 6 3M 1M");
+    assertThat(source.machines().monitor(VM, "info block-jobs")).contains("No active jobs");
+    // A copy that was left there is never taken for the guest's disk.
+    Files.createDirectories(dir.resolve("own-node2/images/100"));
+    Files.createFile(dir.resolve("own-node2/images/100/vm-100-disk-0.qcow2"));
+    assertThatThrownBy(
+            () -> source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+        .hasMessageContaining("not a qcow2 file");
+  }
+
+  @Test
+  void aTargetThatFallsSilentWhileQemuConnectsDoesNotKeepTheGuestStandingStill() throws Exception {
+    source.set(VM, ConfigChange.set(Map.of("virtio3", "own:0.01")), Progress.SILENT);
+    try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      way.set(
+          new Disturbed(way.get(), () -> {}, () -> {}) {
+            @Override
+            public int openDisks(Migration migration) {
+              Thread.startVirtualThread(
+                  () ->
+                      assertThatCode(() -> silent.accept().close())
+                          .as("the probe")
+                          .doesNotThrowAnyException());
+              return silent.getLocalPort();
+            }
+          });
+
+      assertThatThrownBy(
+              () -> source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+          .hasMessageContaining("the disks could not be copied");
+
+      assertThat(state(source)).isEqualTo("running");
+      assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package org.quorate.guest.migration.live;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.TestedQemu;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.disks.SourceDiskCleanup;
+import org.quorate.guest.migration.files.MovedDisks.Side;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.DiskRequest;
+import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.node.Storages;
+
+/** A move of which nobody knows any more leaves each disk once: where its guest is. */
+class OrphanedMigrationDisksTest {
+  private static final VmId VM = new VmId(100);
+  private static final NodeName HERE = new NodeName("node2");
+  private static final NodeName THERE = new NodeName("node1");
+  private static final Migration MIGRATION = new Migration(VM, MigrationId.of(7), THERE);
+  private static final String CONFIG = "memory: 16\nscsi0: gone:100/vm-100-disk-0.raw,size=1M\n";
+  private static final String LOCKED = CONFIG + "lock: migrate\n";
+
+  @TempDir Path dir;
+  private Workplace at;
+  private IncomingDisks disks;
+  private OrphanedMigrationDisks remains;
+
+  /** What the other node says that it lacks for the guest. */
+  private List<String> lacking = List.of();
+
+  private final Cluster quorate =
+      new Cluster() {
+        @Override
+        public boolean quorate() {
+          return true;
+        }
+
+        @Override
+        public Set<NodeName> online() {
+          return Set.of(HERE, THERE);
+        }
+
+        @Override
+        public Optional<String> address(NodeName of) {
+          return Optional.empty();
+        }
+
+        @Override
+        public Target target(NodeName of) {
+          return (Target)
+              Proxy.newProxyInstance(
+                  Target.class.getClassLoader(),
+                  new Class<?>[] {Target.class},
+                  (proxy, obstacles, arguments) -> lacking);
+        }
+
+        @Override
+        public ReplicaHost replicas(NodeName of) {
+          throw new AssertionError("nobody is asked");
+        }
+      };
+
+  @BeforeEach
+  void aNodeToWhichADiskComes() throws Exception {
+    Files.writeString(
+        dir.resolve("storage.cfg"),
+        "dir: gone\n\tpath /nowhere\n\tnodes node1\n\ndir: own\n\tpath "
+            + dir.resolve("own")
+            + "\n\tcontent images\n");
+    for (NodeName node : Set.of(HERE, THERE)) {
+      Files.createDirectories(dir.resolve("nodes/" + node + "/qemu-server"));
+    }
+    at =
+        Workplace.of(
+            TestedQemu.settings(HERE, dir, dir.resolve("run")),
+            new Storages(dir.resolve("storage.cfg"), HERE));
+    disks = new IncomingDisks(at);
+    remains =
+        new OrphanedMigrationDisks(
+            at, quorate, disks, new IncomingQemu(at, disks, (vm, runs) -> {}));
+    write(THERE, LOCKED);
+    DiskRequest room = new DiskRequest(1 << 20, Optional.of(new StorageId("own")));
+    disks.makeRoom(
+        MIGRATION, VmConfig.parse(LOCKED.getBytes(UTF_8)), new TreeMap<>(Map.of("scsi0", room)));
+  }
+
+  private Path config(NodeName node) {
+    return dir.resolve("nodes/" + node + "/qemu-server/100.conf");
+  }
+
+  private void write(NodeName node, String text) throws IOException {
+    Files.writeString(config(node), text);
+  }
+
+  private String[] files() {
+    String[] names = dir.resolve("own/images/100").toFile().list();
+    return names == null ? new String[0] : names;
+  }
+
+  @Test
+  void aDiskArrivesAsLongAsItsGuestIsLockedElsewhere() throws Exception {
+    remains.look();
+    assertThat(files()).containsExactly("vm-100-arriving-scsi0-00000000.raw");
+    write(THERE, CONFIG);
+    remains.look();
+    assertThat(files()).isEmpty();
+    assertThat(at.moves().all(Side.ARRIVING)).isEmpty();
+  }
+
+  @Test
+  void aGuestThatWasGivenHereHasItsDisk() throws Exception {
+    Files.move(config(THERE), config(HERE));
+    remains.look();
+    assertThat(files()).containsExactly("vm-100-disk-0.raw");
+    assertThat(Files.readString(config(HERE)))
+        .contains("scsi0: own:100/vm-100-disk-0.raw,size=1M")
+        .doesNotContain("lock");
+  }
+
+  @Test
+  void aCopyIsNotTakenForTheDiskOfAGuestThatWasBroughtHere() throws Exception {
+    Files.delete(config(THERE));
+    write(HERE, CONFIG);
+    remains.look();
+    assertThat(files()).containsExactly("vm-100-arriving-scsi0-00000000.raw");
+    assertThat(Files.readString(config(HERE))).isEqualTo(CONFIG);
+  }
+
+  @Test
+  void whatAGuestLeftIsFreedWhenItIsAtHomeOnTheOtherNode() throws Exception {
+    Files.delete(config(THERE));
+    disks.discard(VM);
+    VmConfig before =
+        VmConfig.parse("scsi0: own:100/vm-100-disk-0.raw\nlock: migrate\n".getBytes(UTF_8));
+    var made =
+        at.storages()
+            .create(
+                new StorageId("own"), VM, "vm-100-disk-0", DiskFormat.RAW, new DiskSize(1 << 20));
+    new SourceDiskCleanup(at).note(MIGRATION, THERE, before, Set.of("scsi0"));
+    write(THERE, LOCKED);
+    remains.look();
+    assertThat(files()).as("the guest is not settled there").hasSize(1);
+    write(THERE, CONFIG);
+    lacking = List.of("scsi0: volume 'own:100/vm-100-disk-0.raw' does not exist");
+    remains.look();
+    assertThat(files()).as("somebody brought it there without its disk").hasSize(1);
+
+    lacking = List.of();
+    remains.look();
+    assertThat(files()).isEmpty();
+    assertThat(made.size().bytes()).isPositive();
+  }
+}

@@ -1,0 +1,122 @@
+package org.quorate.guest.migration.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.BootSector;
+import org.quorate.guest.TwoNodes;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.nodes.Target.Resumption;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.Progress;
+import org.quorate.model.process.Whole;
+import org.quorate.testing.Suite;
+
+/** A guest that changes its memory faster than it is sent goes over first, and the rest follows. */
+@Tag(Suite.GUESTS)
+class PostCopyTest extends TwoNodes {
+  private static final MigrationOptions SLOW =
+      new MigrationOptions(1 << 20, 5, Optional.empty()).withPostCopy();
+
+  /**
+   * A boot sector that fills the memory from 64 to 576 KiB for ever: {@code top: mov bx,0x1000; inc
+   * ax; or al,1; next: mov es,bx; xor di,di; mov cx,0x8000; rep stosw; add bh,0x10; cmp bh,0x90;
+   * jne next; sti; hlt; jmp top}.
+   */
+  private static final String FILLING = "bb0010400c018ec331ffb90080f3ab80c71080ff9075effbf4ebe5";
+
+  @BeforeEach
+  void aGuestThatNeverRests() throws Exception {
+    source.stop(VM, false, Progress.SILENT);
+    BootSector.write(dir.resolve("store/images/100/vm-100-disk-0.raw"), FILLING);
+    source.start(VM, false, Progress.SILENT);
+    fills(source);
+  }
+
+  private static void fills(Guests node) throws Exception {
+    Set<String> seen = new HashSet<>();
+    await()
+        .atMost(LIMIT)
+        .until(() -> seen.add(node.machines().monitor(VM, "xp /1hx 0x50000")) && seen.size() > 3);
+  }
+
+  @Test
+  void itRunsOnThereAndLeavesAsUsual() throws Exception {
+    source.migrations().migrate(VM, NODE2, SLOW, false, progress);
+
+    assertThat(log).anyMatch(line -> line.startsWith("post-copy: "));
+    assertThat(source.running(VM)).isFalse();
+    fills(destination);
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+
+    way.set(new Direct(source));
+    destination.migrations().migrate(VM, NODE1, TERMS.sending(true, true), false, progress);
+    fills(source);
+  }
+
+  @Test
+  void withoutQuorumItGoesOnWhereItWas() throws Exception {
+    way.set(new Disturbed(way.get(), () -> quorate = false, () -> {}));
+
+    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, SLOW, false, progress))
+        .hasMessageContaining("no quorum");
+
+    quorate = true;
+    assertThat(log).anyMatch(line -> line.startsWith("post-copy: "));
+    assertThat(destination.running(VM)).isFalse();
+    fills(source);
+  }
+
+  @Test
+  void aConnectionThatEndsMeanwhileEndsTheGuestWhichStartsAgain() throws Exception {
+    Blocks leaving = new Blocks(dir.resolve("run1/qemu-server/100.qmp"));
+    way.set(
+        new Disturbed(way.get(), () -> {}, () -> {}) {
+          @Override
+          public Resumption resume(Migration migration) throws IOException {
+            await().atMost(LIMIT).until(() -> NODE2.equals(source.everywhere().get(VM)));
+            Whole.run(() -> leaving.execute("migrate-pause", Map.of()));
+            return super.resume(migration);
+          }
+        });
+    Progress creeping =
+        new Progress() {
+          @Override
+          public void line(String text) {
+            if (text.startsWith("migration speed limit")) {
+              assertThatCode(
+                      () ->
+                          leaving.execute(
+                              "migrate-set-parameters", Map.of("max-postcopy-bandwidth", 4096)))
+                  .doesNotThrowAnyException();
+            }
+          }
+
+          @Override
+          public void warn(String text) {
+            log.add(text);
+          }
+        };
+
+    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, SLOW, false, creeping))
+        .isInstanceOf(IOException.class);
+
+    assertThat(log).anyMatch(line -> line.contains("the VM's memory is lost: start it again"));
+    await().atMost(LIMIT).until(() -> !source.running(VM) && !destination.running(VM));
+    Guests owner = NODE1.equals(source.everywhere().get(VM)) ? source : destination;
+    await().atMost(LIMIT).until(() -> owner.config(VM).get("lock").isEmpty());
+    owner.start(VM, false, Progress.SILENT);
+  }
+}

@@ -1,0 +1,81 @@
+package org.quorate.guest.migration.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.TwoNodes;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.Progress;
+import org.quorate.testing.Suite;
+
+/** What a running guest's TPM holds stays with the guest, wherever that goes on. */
+@Tag(Suite.GUESTS)
+class TpmMigrationTest extends TwoNodes {
+  private void withTpm(String storage) throws Exception {
+    source.stop(VM, false, Progress.SILENT);
+    source.set(
+        VM, ConfigChange.set(Map.of("tpmstate0", storage + ":1,version=v2.0")), Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+  }
+
+  private TpmOfGuest tpm(Guests node) throws Exception {
+    return new TpmOfGuest(node, VM, dir.resolve("gdb"));
+  }
+
+  private String write(Guests node, String eightBytes) throws Exception {
+    try (TpmOfGuest tpm = tpm(node)) {
+      tpm.write(eightBytes);
+      return tpm.register();
+    }
+  }
+
+  private void holds(Guests node, String eightBytes, String register) throws Exception {
+    try (TpmOfGuest tpm = tpm(node)) {
+      assertThat(tpm.read()).isEqualTo(eightBytes);
+      assertThat(tpm.register()).isEqualTo(register);
+    }
+  }
+
+  @Test
+  void aTpmOnASharedStorageMovesWithItsGuestAndStaysWithOneThatStays() throws Exception {
+    withTpm("store");
+    String register = write(source, "(first) ");
+    way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
+    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("no quorum");
+    quorate = true;
+    holds(source, "(first) ", register);
+    register = write(source, "(second)");
+
+    way.set(new Direct(destination));
+    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    holds(destination, "(second)", register);
+    var unused = write(destination, "(third) ");
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    destination.stop(VM, false, Progress.SILENT);
+    destination.start(VM, false, Progress.SILENT);
+    try (TpmOfGuest tpm = tpm(destination)) {
+      assertThat(tpm.read()).as("after a new start").isEqualTo("(third) ");
+    }
+  }
+
+  @Test
+  void aTpmOnALocalStorageMovesWithTheLocalDisks() throws Exception {
+    withTpm("own");
+    String register = write(source, "(first) ");
+    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    holds(destination, "(first) ", register);
+    assertThat(dir.resolve("own-node1/images")).isEmptyDirectory();
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    destination.stop(VM, false, Progress.SILENT);
+    destination.start(VM, false, Progress.SILENT);
+    try (TpmOfGuest tpm = tpm(destination)) {
+      assertThat(tpm.read()).as("after a new start").isEqualTo("(first) ");
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package org.quorate.guest.migration.offline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.TestedQemu;
+import org.quorate.guest.TwoNodes;
+import org.quorate.guest.migration.disks.CopiedDisks;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/** A guest whose configuration came to a node without its local disks can go back to them. */
+class MigrationToDisksTest extends TwoNodes {
+  private static final VmId LOST = new VmId(306);
+
+  private Path file(NodeName node) {
+    return dir.resolve("pve/nodes/" + node + "/qemu-server/306.conf");
+  }
+
+  @BeforeEach
+  void aGuestOnNode2WithItsDisksOnNode1() throws Exception {
+    source.create(
+        LOST,
+        Map.of(
+            "memory",
+            "16",
+            "virtio0",
+            "own:0.001,format=qcow2",
+            "virtio1",
+            "own:0.001",
+            "ide2",
+            "own:cloudinit"),
+        progress);
+    source.set(
+        LOST,
+        new ConfigChange(Map.of(), List.of("virtio1"), List.of(), Optional.empty(), false, false),
+        progress);
+    Files.move(file(NODE1), file(NODE2));
+    assertThatThrownBy(() -> destination.start(LOST, false, progress))
+        .hasMessageContaining("vm-306-disk");
+    way.set(new Direct(source));
+  }
+
+  private void assertStartsOnNode1() throws Exception {
+    source.start(LOST, false, progress);
+    source.stop(LOST, false, progress);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void itMovesWithoutACopy(boolean byHand) throws Exception {
+    if (byHand) {
+      destination.move(LOST, NODE1, TERMS, false, progress);
+    } else {
+      destination.handOver(LOST, NODE1, false, progress);
+    }
+    assertThat(log).anyMatch(line -> line.contains("is on node 'node1' and not on this one"));
+    assertThat(destination.reachableDisks(LOST)).isEmpty();
+    assertStartsOnNode1();
+  }
+
+  @Test
+  void itsSnapshotsAndAStorageOfThatNodeOnlyDoNotStopIt() throws Exception {
+    String config = Files.readString(file(NODE2));
+    Files.writeString(file(NODE2), config + "\n[before]\n" + config);
+    Path cfg = dir.resolve("pve/node2.cfg");
+    Files.writeString(
+        cfg, Files.readString(cfg).replace("dir: own\n", "dir: own\n\tnodes node1\n"));
+    destination.move(LOST, NODE1, TERMS, false, progress);
+    assertThat(source.config(LOST).snapshots()).containsExactly("before");
+  }
+
+  @Test
+  void aDiskThatWasAddedMeanwhileIsCopied() throws Exception {
+    destination.set(LOST, ConfigChange.set(Map.of("virtio2", "other:0.001")), progress);
+    destination.move(LOST, NODE1, TERMS, false, progress);
+    assertThat(log).anyMatch(line -> line.startsWith("virtio2: copying"));
+    assertStartsOnNode1();
+  }
+
+  @Test
+  void aThirdNodeIsRefused() throws Exception {
+    way.set(new Direct(guests(NODE3)));
+    assertThatThrownBy(() -> destination.move(LOST, NODE3, TERMS, false, progress))
+        .hasMessageContaining("disk virtio0")
+        .hasMessageContaining("is not on node 'node2', nor on node 'node3'");
+    assertThat(file(NODE2)).exists();
+  }
+
+  private VolumeId disk() throws Exception {
+    return CopiedDisks.volume(destination.config(LOST), "virtio0");
+  }
+
+  private GuestSettings node1() {
+    return TestedQemu.settings(NODE1, dir.resolve("pve"), dir.resolve("run1"), TestedQemu.BINARY);
+  }
+
+  private void assertRefused(String why) {
+    assertThatThrownBy(() -> destination.move(LOST, NODE1, TERMS, false, progress))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining(why);
+    assertThat(file(NODE2)).exists();
+  }
+
+  @Test
+  void theTaskSaysWhatIsTaken() throws Exception {
+    Files.setLastModifiedTime(
+        dir.resolve("own-node1/images").resolve(disk().name()),
+        FileTime.from(Instant.parse("2020-01-02T03:04:05Z")));
+    destination.move(LOST, NODE1, TERMS, false, progress);
+    assertThat(log)
+        .anyMatch(line -> line.matches("virtio0: 'own:306/.*last change 2020-01-02T03:04:05Z.*"))
+        .anyMatch(line -> line.startsWith("WARN: storage 'own' has no 'is_mountpoint'"));
+  }
+
+  @Test
+  void aVolumeOfAnotherSizeIsRefused() throws Exception {
+    Files.writeString(file(NODE2), Files.readString(file(NODE2)).replace("size=2M", "size=3M"));
+    assertRefused("has size 2M instead of 3M");
+  }
+
+  @Test
+  void aReplicaIsRefused() throws Exception {
+    Files.writeString(
+        Files.createDirectories(node1().replicas()).resolve("306"),
+        "job 0\nwhole 0123456789abcdef 1766520000\ndisk " + disk() + " QCOW2 2097152 NOTHING\n");
+    assertRefused("is a replica");
+  }
+
+  @Test
+  void aConflictCopyIsRefused() throws Exception {
+    String name = disk().name();
+    String conflict = name.replace("-disk", "-conflict-20200102-030405-disk");
+    Path images = dir.resolve("own-node1/images");
+    Files.move(images.resolve(name), images.resolve(conflict));
+    Files.writeString(file(NODE2), Files.readString(file(NODE2)).replace(name, conflict));
+    assertRefused("is a conflict copy");
+  }
+
+  @Test
+  void aLeftoverOfAMigrationIsRefused() throws Exception {
+    Files.writeString(
+        Files.createDirectories(node1().moves()).resolve("306.leaving"),
+        "node2 0123456789abcdef\nvirtio0 " + disk() + " " + disk() + "\n");
+    assertRefused("is a leftover of a migration");
+  }
+
+  @Test
+  void theHaManagerIsRefused() {
+    assertThatThrownBy(() -> destination.handOverForHa(LOST, NODE1, false, progress))
+        .hasMessageContaining("ha-manager set vm:306 --state ignored");
+    assertThat(file(NODE2)).exists();
+  }
+}

@@ -1,0 +1,223 @@
+package org.quorate.guest.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.guest.BootSector;
+import org.quorate.guest.Quorum;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.start.StartObstacle;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+import org.quorate.testing.Suite;
+
+/**
+ * Real QEMUs that stop executing their guest: it is shown, reported once, and resumed if it can.
+ */
+class PauseTrackerTest implements PauseTracker.Listener {
+  private static final VmId VM = new VmId(100);
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  /** Writes its second sector through the BIOS, again and again. */
+  private static final String WRITER = "31c08ec0b80103bb007cb90200ba8000cd13ebec";
+
+  @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
+  Path dir;
+
+  private StoppedGuests node;
+  private final List<String> heard = new CopyOnWriteArrayList<>();
+
+  @Override
+  public void failed(VmId vmid, PauseState standstill) {
+    heard.add(standstill.reason());
+  }
+
+  @Override
+  public void recovered(VmId vmid) {
+    heard.add("recovered");
+  }
+
+  @BeforeEach
+  void aNode() throws Exception {
+    node = new StoppedGuests(dir);
+  }
+
+  @AfterEach
+  void nothingRuns() throws Exception {
+    node.guests.stop(VM, true, Progress.SILENT);
+    Program.run(List.of("umount", dir.resolve("store").toString()), LIMIT);
+  }
+
+  private void start(String code, Map<String, String> more) throws Exception {
+    Map<String, String> options =
+        new HashMap<>(Map.of("memory", "16", "virtio0", "store:0.01,cache=writeback"));
+    options.putAll(more);
+    node.create(VM, options);
+    BootSector.write(dir.resolve("store/images/100/vm-100-disk-0.raw"), code);
+    node.guests.start(VM, false, Progress.SILENT);
+  }
+
+  /** The state as lists show it, after a poll. */
+  private String polled() throws Exception {
+    var unused = node.guests.standstills().poll(this);
+    return node.guests.list().getFirst().run().orElseThrow().qmpStatus();
+  }
+
+  private void awaitState(String state) {
+    await().atMost(LIMIT).until(() -> polled().equals(state));
+  }
+
+  /** The guest writes to a part of its disk for which the file system has no room. */
+  private void pausedByAFullStorage() throws Exception {
+    Path store = Files.createDirectories(dir.resolve("store"));
+    Program.Result mounted =
+        Program.run(
+            List.of("mount", "-t", "tmpfs", "-o", "size=4m", "small", store.toString()), LIMIT);
+    assertThat(mounted.errors()).isEmpty();
+    start(WRITER.replace("b90200", "b92000"), Map.of("freeze", "1"));
+    assertThatThrownBy(() -> Files.write(store.resolve("filler"), new byte[5 << 20]))
+        .isInstanceOf(IOException.class);
+    assertThat(polled()).isEqualTo("prelaunch");
+    node.guests.machines().pause(VM, false, false);
+    awaitState("io-error");
+  }
+
+  @Test
+  @Tag(Suite.GUESTS)
+  void aFullStorageIsNamedAndTheGuestResumesWhenItHasRoom() throws Exception {
+    pausedByAFullStorage();
+    assertThat(polled()).isEqualTo("io-error");
+    assertThat(node.guests.list().getFirst().reason().orElseThrow())
+        .contains("storage 'store' is full (disk virtio0)");
+    assertThat(heard).singleElement().asString().contains("storage 'store' is full");
+    Files.delete(dir.resolve("store/filler"));
+    awaitState("");
+    assertThat(heard).hasSize(2).endsWith("recovered");
+  }
+
+  @Test
+  @Tag(Suite.GUESTS)
+  void oneThatSomebodyPausedAsWellStaysPaused() throws Exception {
+    pausedByAFullStorage();
+    node.guests.machines().pause(VM, true, false);
+    Files.delete(dir.resolve("store/filler"));
+    assertThat(List.of(polled(), polled())).containsOnly("io-error");
+    assertThat(node.guests.status(VM).reason().orElseThrow()).contains("qm resume 100");
+    node.guests.machines().pause(VM, false, false);
+    assertThat(polled()).isEmpty();
+  }
+
+  @Test
+  @Tag(Suite.GUESTS)
+  void aStorageTooFullForTheCloudInitDriveKeepsAGuestFromStarting() throws Exception {
+    pausedByAFullStorage();
+    node.guests.stop(VM, false, Progress.SILENT);
+    assertThat(node.guests.startCheck().of(VM).obstacles()).isEmpty();
+    Files.writeString(
+        node.file(VM),
+        "ide2: store:100/vm-100-cloudinit.qcow2,media=cdrom\n",
+        StandardOpenOption.APPEND);
+    assertThat(node.guests.startCheck().of(VM).obstacles())
+        .containsExactly(
+            new StartObstacle(StartObstacle.Kind.STORAGE_FULL, "store", "storage 'store' is full"));
+    assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+        .isInstanceOf(IOException.class);
+  }
+
+  /** One write of the guest fails, which pauses it; nothing has polled it yet. */
+  private void pausedByAFailedWrite() throws Exception {
+    Path rules = dir.resolve("rules");
+    Files.writeString(
+        rules, "[inject-error]\nevent = \"write_aio\"\nerrno = \"5\"\nonce = \"on\"\n");
+    Path disk = Files.write(dir.resolve("failing.raw"), new byte[1 << 20]);
+    BootSector.write(disk, WRITER);
+    String args =
+        "-drive if=none,id=d,format=raw,werror=stop,file=blkdebug:%s:%s -device virtio-blk-pci,drive=d,id=virtio5,bootindex=1"
+            .formatted(rules, disk);
+    start("ebfe", Map.of("args", args));
+    await().atMost(LIMIT).until(() -> asked().equals("io-error"));
+  }
+
+  private String asked() throws Exception {
+    return node.guests.status(VM).run().orElseThrow().qmpStatus();
+  }
+
+  @Test
+  void aNodeWithoutQuorumResumesNothing() throws Exception {
+    pausedByAFailedWrite();
+    var unused =
+        new Guests(node.at(), Cluster.ALONE, Quorum.of(() -> false)).standstills().poll(this);
+    assertThat(asked()).isEqualTo("io-error");
+    awaitState("");
+  }
+
+  @Test
+  void itStaysPausedWhileABackupFixesItsPointInTime() throws Exception {
+    pausedByAFailedWrite();
+    Files.writeString(node.file(VM), "lock: backup\n", StandardOpenOption.APPEND);
+    node.at()
+        .blocks(VM)
+        .whileStill(
+            () -> {
+              var unused = node.guests.standstills().poll(this);
+            });
+    assertThat(asked()).isEqualTo("io-error");
+    awaitState("");
+  }
+
+  @Test
+  void aFailedWriteIsRepeatedUntilItSucceeds() throws Exception {
+    pausedByAFailedWrite();
+    await().atMost(LIMIT).until(() -> polled().isEmpty() && heard.contains("recovered"));
+    assertThat(heard.getFirst()).contains("fails to read or write (disk virtio5)");
+  }
+
+  @Test
+  void aPauseIsShownAtOnceAndIsNoFault() throws Exception {
+    start("ebfe", Map.of());
+    node.guests.machines().pause(VM, true, false);
+    assertThat(node.guests.list().getFirst().reason().orElseThrow()).startsWith("paused");
+    assertThat(List.of(polled(), polled())).containsOnly("paused");
+    assertThat(heard).isEmpty();
+  }
+
+  @Test
+  void aPanicIsReportedAndCannotBeShutDown() throws Exception {
+    // Writes PANICKED to the port of the pvpanic device.
+    start("ba0505b001eeebfe", Map.of("args", "-device pvpanic -action panic=pause"));
+    awaitState("guest-panicked");
+    assertThat(heard).singleElement().asString().contains("panicked");
+    assertThatThrownBy(() -> node.guests.shutdown(VM, LIMIT, false, false, Progress.SILENT))
+        .hasMessageContaining("cannot shut down: the guest's kernel has panicked");
+    assertThat(node.guests.shutdown(VM, Duration.ofDays(1), true, false, Progress.SILENT))
+        .isFalse();
+  }
+
+  @Test
+  void aGuestThatSleepsIsWokenByAResume() throws Exception {
+    // Writes SLP_EN and the type S3 to the PM1 control port.
+    start("ba0406b80024efebfe", Map.of());
+    awaitState("suspended");
+    node.guests.machines().pause(VM, false, false);
+    assertThat(node.guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+  }
+}

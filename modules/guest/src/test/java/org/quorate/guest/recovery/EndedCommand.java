@@ -1,0 +1,300 @@
+package org.quorate.guest.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.quorate.guest.RecoveryListener;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lifecycle.GuestStop;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.vm.Guests;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeSnapshots;
+
+/**
+ * A command that is ended at each of its steps in turn. Then no guest is locked, no disk is there
+ * that no configuration names, none is named that is gone, and the command can be given again.
+ *
+ * @param before what has to be done so that it can be given
+ */
+record EndedCommand(String name, Work before, Work work) {
+  static final VmId VM = new VmId(900_120);
+  static final VmId OTHER = new VmId(900_121);
+  static final Optional<String> ANY = Optional.empty();
+
+  /** What is done with the guests of a node. */
+  interface Work {
+    void run(Guests guests, Progress progress) throws Exception;
+  }
+
+  EndedCommand(String name, Work work) {
+    this(name, (guests, progress) -> {}, work);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+
+  /**
+   * @param dir for the nodes that this takes
+   */
+  void leavesNothing(Path dir, EndedSteps.End end) throws Exception {
+    EndedSteps steps = new EndedSteps();
+    int number = 1;
+    Node node = new Node(this, dir.resolve(end + "-" + number), steps);
+    try {
+      for (int step = 1; true; step++) {
+        steps.endAt(step, end);
+        Optional<Exception> failure = node.tried(steps);
+        boolean ended = steps.ended();
+        String when = name + ", " + end + " at step " + step + ", " + failure;
+        if (!ended) {
+          assertThat(failure).as(when).isEmpty();
+          assertThat(step > 1 || end == EndedSteps.End.REFUSED).as("it has steps").isTrue();
+          node.requireTidy(when);
+          return;
+        }
+        boolean goesOn = name.equals("destroy"); // when it is given again
+        if (!goesOn) {
+          node.requireTidy(when);
+        }
+        if (goesOn || !node.isAsBefore()) {
+          Optional<Exception> again = node.tried(Progress.SILENT);
+          node.requireTidy(when + ", and once more, " + again);
+          node.end();
+          node = new Node(this, dir.resolve(end + "-" + ++number), steps);
+        }
+      }
+    } finally {
+      node.end();
+    }
+  }
+
+  /**
+   * As {@link #leavesNothing}, for a daemon that dies: the files as they are at each step are what
+   * the next one finds.
+   *
+   * @return what the next ones told
+   */
+  List<String> isUndoneByTheNextDaemon(Path dir) throws Exception {
+    EndedSteps steps = new EndedSteps();
+    Path place = dir.resolve("node");
+    Node node = new Node(this, place, steps);
+    List<Path> moments = new ArrayList<>();
+    steps.lookAtEach(
+        () -> {
+          Path moment = dir.resolve("killed-" + (moments.size() + 1));
+          copy(place, moment);
+          moments.add(moment);
+        });
+    assertThat(node.tried(steps)).as(name).isEmpty();
+    steps.lookAtEach(() -> {});
+    assertThat(moments).as("its steps").hasSizeGreaterThan(2);
+    List<String> told = new ArrayList<>();
+    for (Path moment : moments) {
+      new Node(this, moment, node).begin((vmid, what) -> told.add(vmid + ": " + what));
+    }
+    return told;
+  }
+
+  /**
+   * As {@link #leavesNothing}, for a node that is cut off while one of its changes is made: nobody
+   * tells it so. When it is back, every disk that a configuration names is there, and no other.
+   */
+  void losesNoDiskWhenCutOff(Path dir) throws Exception {
+    EndedSteps steps = new EndedSteps();
+    for (int change = 1; true; change++) {
+      Node node = new Node(this, dir.resolve("change-" + change), steps);
+      steps.cutOffAt(change);
+      Optional<Exception> failure = node.tried(steps);
+      boolean came = steps.isCutOff();
+      steps.cutOffAt(0);
+      node.begin((vmid, what) -> {});
+      if (!came) {
+        assertThat(failure).as(name).isEmpty();
+        assertThat(change).as("it changes something").isGreaterThan(1);
+        return;
+      }
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file).toString()));
+      }
+    }
+  }
+
+  /** A node with the guest, and where its files are. */
+  private static final class Node {
+    private final EndedCommand command;
+    private final Path place;
+    private final StoppedGuests node;
+    private final String before;
+    private final boolean running;
+
+    Node(EndedCommand command, Path place, EndedSteps steps) throws Exception {
+      this.command = command;
+      this.place = place;
+      steps.endAt(Integer.MAX_VALUE, EndedSteps.End.STOPPED);
+      node = new StoppedGuests(place, steps::store);
+      node.create(
+          VM,
+          Map.of(
+              "memory",
+              "16",
+              "scsi0",
+              "store:0.01,format=qcow2",
+              "virtio1",
+              "store:0.01,format=qcow2"));
+      command.before().run(node.guests, Progress.SILENT);
+      before = configurations();
+      running = node.guests.running(VM);
+    }
+
+    /** One that has another's files. */
+    Node(EndedCommand command, Path place, Node other) throws Exception {
+      this.command = command;
+      this.place = place;
+      node = new StoppedGuests(place);
+      before = other.before;
+      running = false;
+    }
+
+    /** Does what a daemon does that begins. */
+    void begin(RecoveryListener findings) throws Exception {
+      Workplace at = node.at();
+      new OrphanedAllocations(at, Cluster.ALONE, findings).look();
+      Snapshots snapshots = new Snapshots(at, new GuestStop(at));
+      InterruptedChanges begun =
+          new InterruptedChanges(at, Cluster.ALONE, snapshots, new Clones(at), findings);
+      for (VmId vmid : node.guests.everywhere().keySet()) {
+        begun.find(vmid, node.guests.config(vmid));
+      }
+      begun.look();
+      requireTidy(command + ", " + place.getFileName());
+      assertThat(node.guests.everywhere()).containsKey(VM);
+      for (VmId vmid : node.guests.everywhere().keySet()) {
+        assertThat(node.guests.config(vmid).get("smbios1")).as(place + ", " + vmid).isPresent();
+      }
+      assertThat(node.at().makings().all()).isEmpty();
+    }
+
+    /** Gives the command; why it failed. */
+    Optional<Exception> tried(Progress progress) {
+      try {
+        command.work().run(node.guests, progress);
+        return Optional.empty();
+      } catch (Exception ended) {
+        return Optional.of(ended);
+      } finally {
+        var unused = Thread.interrupted();
+      }
+    }
+
+    private String configurations() throws IOException {
+      StringBuilder all = new StringBuilder();
+      for (Path file : files("pve/nodes")) {
+        all.append(file).append('\n').append(Files.readString(file)).append('\n');
+      }
+      return all.toString();
+    }
+
+    boolean isAsBefore() throws IOException {
+      return configurations().equals(before) && node.guests.running(VM) == running;
+    }
+
+    private List<Path> files(String below) throws IOException {
+      if (!Files.exists(place.resolve(below))) {
+        return List.of();
+      }
+      try (Stream<Path> files = Files.walk(place.resolve(below))) {
+        return files.filter(Files::isRegularFile).sorted().toList();
+      }
+    }
+
+    void requireTidy(String when) throws Exception {
+      SortedSet<String> named = new TreeSet<>();
+      for (VmId vmid : node.guests.everywhere().keySet()) {
+        VmConfig config = node.guests.config(vmid);
+        assertThat(config.get("lock").filter(lock -> !lock.equals("suspended"))).as(when).isEmpty();
+        for (VolumeId volume : GuestDisks.owned(vmid, config)) {
+          named.add(volume.toString().replace(":", "/images/"));
+          requireSnapshots(volume, config, when);
+        }
+        for (String snapshot : config.snapshots()) {
+          assertThat(config.snapshot(snapshot).orElseThrow())
+              .as(when)
+              .doesNotContainKey("snapstate");
+        }
+      }
+      assertThat(files("pve/nodes")).as(when).allMatch(file -> file.toString().endsWith(".conf"));
+      SortedSet<String> there = new TreeSet<>();
+      for (String storage : List.of("store", "other")) {
+        files(storage).forEach(file -> there.add(place.relativize(file).toString()));
+      }
+      assertThat(there).as(when).isEqualTo(named);
+      requireRunsOrEnded(when);
+    }
+
+    private void requireSnapshots(VolumeId volume, VmConfig config, String when) throws Exception {
+      if (!running && command.name().matches("snapshot|rollback|delsnapshot")) {
+        VolumeSnapshots snapshots = node.at().storages().snapshots(volume).orElseThrow();
+        assertThat(snapshots.has("kept")).as(when).isEqualTo(config.snapshots().contains("kept"));
+        assertThat(snapshots.has("before.rollback")).as(when).isFalse();
+      }
+    }
+
+    /**
+     * A guest does not stand still, no work goes on in its QEMU, and one that ended left nothing.
+     */
+    private void requireRunsOrEnded(String when) {
+      await() // one that was told to end needs a moment
+          .untilAsserted(() -> requireRunsOrEndedNow(when));
+    }
+
+    private void requireRunsOrEndedNow(String when) throws Exception {
+      if (node.guests.running(VM)) {
+        assertThat(node.guests.status(VM).run().orElseThrow().qmpStatus())
+            .as(when)
+            .isEqualTo("running");
+        assertThat(node.at().blocks(VM).jobs()).as(when).isEmpty();
+      } else {
+        assertThat(files("run"))
+            .as(when)
+            .allMatch(
+                file -> file.getFileName().toString().endsWith(".lock") || cancelsOnboot(file));
+      }
+    }
+
+    /** The empty mark that keeps a guest from being started for this boot. */
+    private static boolean cancelsOnboot(Path file) {
+      return file.getParent().endsWith("onboot") && file.toFile().length() == 0;
+    }
+
+    void end() throws Exception {
+      if (node.guests.running(VM)) {
+        node.guests.stop(VM, true, Progress.SILENT);
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package org.quorate.guest.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.PendingAllocations.Making;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/** What looks unfinished and is somebody's stays. */
+class OrphanedAllocationsTest {
+  private static final VmId VM = new VmId(900_130);
+  private static final VmId NEW = new VmId(900_131);
+  private static final VolumeId DISK = VolumeId.parse("store:900131/vm-900131-disk-0.raw");
+
+  @TempDir Path dir;
+  private StoppedGuests node;
+  private Workplace at;
+  private final List<String> told = new ArrayList<>();
+
+  /** The note and the disk of a clone whose daemon died. */
+  @BeforeEach
+  void aCloneThatWasBegun() throws Exception {
+    node = new StoppedGuests(dir);
+    at = node.at();
+    node.create(VM, Map.of("scsi0", "store:0.01"));
+    node.create(NEW, Map.of("scsi0", "store:0.01"));
+    at.makings().write("one", new Making(true, NEW, VM, List.of(DISK)));
+  }
+
+  private void look() throws Exception {
+    new OrphanedAllocations(at, Cluster.ALONE, (vmid, what) -> told.add(what)).look();
+  }
+
+  private boolean isThere() {
+    return Files.exists(dir.resolve("store/images/900131/vm-900131-disk-0.raw"));
+  }
+
+  @Test
+  void aGuestWhoseConfigurationIsWrittenIsWhole() throws Exception {
+    VmConfig before = node.guests.config(NEW);
+    look();
+    assertThat(node.guests.config(NEW).text()).isEqualTo(before.text());
+    assertThat(isThere()).isTrue();
+    assertThat(told).isEmpty();
+    assertThat(at.makings().all()).isEmpty();
+  }
+
+  @Test
+  void aDiskThatAnotherGuestNamesStays() throws Exception {
+    at.store().write(NEW, VmConfig.empty().with("lock", "clone"));
+    at.store().write(VM, node.guests.config(VM).with("scsi1", DISK + ",size=11M"));
+    look();
+    assertThat(isThere()).isTrue();
+    assertThat(told).containsExactly("VM 900131, which was being made, was removed");
+    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
+  }
+
+  @Test
+  void whatSomebodyIsMakingIsLeftAlone() throws Exception {
+    at.store().delete(NEW);
+    at.makings().remove("one");
+    NewDisks made = NewDisks.ofNew(at, NEW, "clone", VM);
+    made.add(DISK);
+    Thread other = Thread.ofPlatform().start(this::lookQuietly);
+    other.join();
+    assertThat(isThere()).isTrue();
+    assertThat(node.guests.config(NEW).get("lock")).isEqualTo(Optional.of("clone"));
+    made.undo();
+    assertThat(isThere()).isFalse();
+    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
+    assertThat(at.makings().all()).isEmpty();
+  }
+
+  private void lookQuietly() {
+    try {
+      look();
+    } catch (Exception failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+}

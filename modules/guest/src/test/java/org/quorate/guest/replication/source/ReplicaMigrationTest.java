@@ -1,0 +1,313 @@
+package org.quorate.guest.replication.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.blocks.FailingTargets;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.replication.Basis;
+import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.testing.Suite;
+
+/** Replicated guests with every kind of disk migrate, fail over and fail back. */
+@Tag(Suite.STORAGE)
+class ReplicaMigrationTest extends ReplicaScenario {
+  private static final String QCOW2 = "own:0.004,format=qcow2";
+  private static final String DISK = "vm-100-disk-0.qcow2";
+
+  private void startIf(boolean running) throws Exception {
+    if (running) {
+      source.start(VM, false, Progress.SILENT);
+    }
+  }
+
+  @Test
+  void aDiskThatIsSentInFullDuringALiveMigrationIsTheOneTheGuestWritesTo() throws Exception {
+    set(source, "scsi0", "own:0.004");
+    copy(source, NODE2);
+    source.start(VM, false, Progress.SILENT); // a raw disk has no bitmap now
+    write(source, "scsi0", "-P 1 0 1M");
+
+    migrate(source, NODE2, TERMS);
+
+    write(destination, "scsi0", "-P 2 1M 1M");
+    destination.stop(VM, false, Progress.SILENT);
+    holds(file(NODE2, "vm-100-disk-0.raw"), "-P 1 0 1M", "-P 2 1M 1M");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void eachDiskGoesItsOwnWay(boolean running) throws Exception {
+    set(source, "scsi0", QCOW2);
+    copy(source, NODE2);
+    set(source, "scsi1", QCOW2 + ",replicate=0");
+    set(source, "scsi2", QCOW2);
+    set(source, "scsi3", "own:0.004");
+    for (int disk = 0; disk < 4; disk++) {
+      fill(file(NODE1, files(NODE1).get(disk)), "-P " + (disk + 1) + " 0 1M");
+    }
+    delete(source, "scsi3");
+    List<String> names = files(NODE1);
+    startIf(running);
+    assertThatThrownBy(() -> migrate(source, NODE2, TERMS))
+        .hasMessageContaining("scsi1 is not replicated");
+
+    migrate(source, NODE2, TERMS.withLocalDisks());
+
+    assertThat(files(NODE2)).isEqualTo(names);
+    for (int disk = 0; disk < 4; disk++) {
+      holds(file(NODE2, names.get(disk)), "-P " + (disk + 1) + " 0 1M");
+    }
+    assertThat(files(NODE1)).hasSize(3).doesNotContain(names.get(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStaleVolumeOnTheTargetNeverStandsInForADiskThatIsNotReplicated(boolean running)
+      throws Exception {
+    set(source, "scsi0", QCOW2);
+    set(source, "scsi1", QCOW2 + ",replicate=0");
+    copy(source, NODE2);
+    Files.copy(file(NODE1, "vm-100-disk-1.qcow2"), file(NODE2, "vm-100-disk-1.qcow2"));
+    startIf(running);
+
+    assertThatThrownBy(() -> migrate(source, NODE2, TERMS.withLocalDisks()))
+        .hasMessageContaining("is on node 'node2' too");
+
+    assertThat(source.config(VM).get("lock")).isEmpty();
+    copy(source, NODE2);
+    assertThat(files(NODE1)).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aGuestWithCloudInitAndEfiDiskFailsOverAndMigratesBackAndForth(boolean running)
+      throws Exception {
+    set(source, "scsi0", QCOW2);
+    set(source, "ide2", "own:cloudinit");
+    source.set(VM, ConfigChange.set(Map.of("bios", "ovmf", "efidisk0", "own:1")), Progress.SILENT);
+    fill(file(NODE1, DISK), "-P 1 0 1M");
+    startIf(running);
+    copy(source, NODE2);
+    copy(source, NODE2);
+    assertThat(replicaOn(NODE2)).isEqualTo("OK");
+    source.stop(VM, false, Progress.SILENT);
+
+    giveToNode2();
+    destination.start(VM, false, Progress.SILENT);
+    write(destination, "scsi0", "-P 2 1M 1M");
+    if (!running) {
+      destination.stop(VM, false, Progress.SILENT);
+    }
+    copy(destination, NODE1);
+    migrate(destination, NODE1, TERMS);
+
+    assertThat(replicaOn(NODE2)).as("the disks that it left count at once").isEqualTo("OK");
+    assertThat(replicaOn(NODE1)).isEqualTo("none");
+    holds(file(NODE1, DISK), "-P 1 0 1M", "-P 2 1M 1M");
+    migrate(source, NODE2, TERMS);
+    assertThat(files(NODE2)).anyMatch(name -> name.contains("cloudinit"));
+  }
+
+  /** Loses quorum after the last sync, so that the guest resumes on its source. */
+  private void failedMigration() throws Exception {
+    way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
+    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("no quorum");
+    quorate = true;
+  }
+
+  @Test
+  void theDisksOfAGuestThatStayedAreNoReplica() throws Exception {
+    set(source, "scsi0", QCOW2);
+    source.start(VM, false, Progress.SILENT);
+
+    failedMigration();
+
+    assertThat(source.replication().holding(VM)).isEqualTo(Holding.NONE);
+    assertThat(source.replication().catalogs().read(VM).orElseThrow().replica(NODE1)).isEmpty();
+    write(source, "scsi0", "-P 1 0 1M");
+    migrate(source, NODE2, TERMS);
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+  }
+
+  @Test
+  void aHibernatedGuestNeverResumesOnOlderDisks() throws Exception {
+    set(source, "scsi0", QCOW2);
+    source.start(VM, false, Progress.SILENT);
+    copy(source, NODE2);
+    source.hibernate(VM, Optional.of(new StorageId("store")), progress);
+    assertThat(replicaOn(NODE2)).startsWith("vmstate holds hibernation state");
+
+    giveToNode2();
+    copy(destination, NODE1);
+
+    assertThat(destination.isAsleep(VM)).isFalse();
+  }
+
+  @Test
+  void savedMemoryOnTheFailedNodeIsNoStartObstacle() throws Exception {
+    set(source, "scsi0", QCOW2);
+    source.start(VM, false, Progress.SILENT);
+    copy(source, NODE2);
+    source.hibernate(VM, Optional.of(new StorageId("own")), progress);
+
+    giveToNode2();
+
+    assertThat(destination.startCheck().of(VM).obstacles()).isEmpty();
+    destination.start(VM, false, Progress.SILENT);
+  }
+
+  @Test
+  void anImageThatCannotStoreBitmapsIsReplicated() throws Exception {
+    set(source, "scsi0", QCOW2);
+    String disk = file(NODE1, DISK).toString();
+    FailingTargets.run("qemu-img", "amend", "-f", "qcow2", "-o", "compat=0.10", disk);
+    copy(source, NODE2);
+    fill(file(NODE1, DISK), "-P 1 0 1M");
+
+    copy(source, NODE2);
+
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+  }
+
+  @Test
+  void aTpmLeavesNoConflictCopyBehindALiveMigration() throws Exception {
+    set(source, "scsi0", QCOW2);
+    set(source, "tpmstate0", "own:1,version=v2.0");
+    source.start(VM, false, Progress.SILENT);
+
+    migrate(source, NODE2, TERMS);
+    copy(destination, NODE1);
+    migrate(destination, NODE1, TERMS);
+
+    assertThat(files(NODE1)).hasSize(2).isEqualTo(files(NODE2));
+  }
+
+  @Test
+  void aGuestMigratesToItsJobsTargetBeforeTheFirstSync() throws Exception {
+    set(source, "scsi0", QCOW2);
+    source.start(VM, false, Progress.SILENT);
+    write(source, "scsi0", "-P 1 0 1M");
+
+    migrate(source, NODE2, TERMS);
+
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+    assertThat(replicaOn(NODE1)).isEqualTo("OK");
+  }
+
+  @Test
+  void aFailedNodeSetsAsideTheVolumesThatOnlySnapshotsName() throws Exception {
+    delete(source, "virtio0");
+    set(source, "scsi0", QCOW2);
+    set(source, "scsi1", QCOW2);
+    source.start(VM, false, Progress.SILENT);
+    source.snapshots().take(VM, "before", "", true, progress);
+    source.stop(VM, false, Progress.SILENT);
+    source.set(
+        VM,
+        new ConfigChange(Map.of(), List.of("scsi1"), List.of(), Optional.empty(), false, true),
+        Progress.SILENT);
+    copy(source, NODE2);
+
+    giveToNode2();
+    destination.start(VM, false, Progress.SILENT);
+    source.replication().cleanUp();
+
+    assertThat(files(NODE1)).hasSize(3).allMatch(name -> name.contains("-conflict-"));
+  }
+
+  @Test
+  void snapshotsBlockAMigrationByNameButNotAFailback() throws Exception {
+    delete(source, "virtio0");
+    set(source, "scsi0", QCOW2);
+    source.snapshots().take(VM, "before", "", progress);
+    copy(source, NODE2);
+    assertThat(source.migrationConditions().obstacles(VM, source.config(VM), NODE2).values())
+        .anyMatch(why -> why.contains("snapshots (before)"));
+
+    giveToNode2();
+    destination.start(VM, false, Progress.SILENT);
+
+    assertThat(destination.config(VM).snapshotDescription("before")).startsWith("LOST");
+    assertThatThrownBy(() -> destination.snapshots().rollback(VM, "before", progress))
+        .hasMessageContaining("lost in a failover");
+    copy(destination, NODE1);
+    migrate(destination, NODE1, TERMS);
+    source.snapshots().delete(VM, "before", false, progress);
+    assertThat(source.config(VM).snapshots()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"qcow2", "raw"})
+  void aTemplateIsReplicatedWhileItsLinkedCloneRuns(String format) throws Exception {
+    String base = "base-100-disk-0." + format;
+    VmId clone = new VmId(101);
+    delete(source, "virtio0");
+    delete(source, "unused0");
+    set(source, "scsi0", "own:0.004,format=" + format);
+    fill(file(NODE1, "vm-100-disk-0." + format), "-P 1 0 1M");
+    source.clones().template(VM, progress);
+    Optional<String> none = Optional.empty();
+    source
+        .clones()
+        .clone(
+            VM,
+            new Clones.Wish(clone, none, none, none, Optional.empty(), Optional.empty(), false),
+            progress);
+    source.start(clone, false, Progress.SILENT);
+    try {
+      copy(source, NODE2);
+      copy(source, NODE2);
+      assertThat(bases(destination)).containsExactly(Basis.SAME);
+      migrate(source, NODE2, TERMS);
+      copy(destination, NODE1);
+
+      holds(file(NODE2, base), "-P 1 0 1M");
+      assertThat(files(NODE1)).containsExactly(base);
+      destination.destroy(VM, false, false, progress);
+      assertThat(files(NODE1)).as("the clone still needs it").containsExactly(base);
+      source.create(VM, Map.of(), Progress.SILENT);
+    } finally {
+      source.stop(clone, false, Progress.SILENT);
+    }
+  }
+
+  @Test
+  void aLinkedCloneFailsOverWithoutItsBase() throws Exception {
+    VmId template = new VmId(101);
+    source.destroy(VM, false, false, progress);
+    source.create(template, Map.of("memory", "16", "scsi0", QCOW2), Progress.SILENT);
+    fill(dir.resolve("own-node1/images/101/vm-101-disk-0.qcow2"), "-P 1 0 1M");
+    source.clones().template(template, progress);
+    Optional<String> none = Optional.empty();
+    source
+        .clones()
+        .clone(
+            template,
+            new Clones.Wish(VM, none, none, none, Optional.empty(), Optional.empty(), false),
+            progress);
+    copy(source, NODE2);
+    assertThat(replicaOn(NODE2)).isEqualTo("OK");
+
+    giveToNode2();
+    destination.start(VM, false, Progress.SILENT);
+
+    holds(file(NODE2, DISK), "-P 1 0 1M");
+    copy(destination, NODE1);
+    migrate(destination, NODE1, TERMS);
+    holds(file(NODE1, DISK), "-P 1 0 1M");
+  }
+}

@@ -1,0 +1,152 @@
+package org.quorate.guest.replication.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.ReplicatedGuest;
+import org.quorate.guest.replication.Basis;
+import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.Replica;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.testing.Suite;
+
+/** Real disks that are copied to another node while their guest runs, and when it does not. */
+@Tag(Suite.STORAGE)
+class ReplicationTest extends ReplicatedGuest {
+  private static final int SLOW = 1 << 20;
+
+  private void withOwnDisks() throws Exception {
+    source.stop(VM, false, Progress.SILENT);
+    source.set(
+        VM,
+        ConfigChange.set(Map.of("scsi0", "own:0.1,format=qcow2", "virtio1", "own:0.02")),
+        Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+  }
+
+  private void write(Guests node, String pattern) throws Exception {
+    for (String device : List.of("scsi0", "virtio1/virtio-backend")) {
+      write(node, device, pattern);
+    }
+  }
+
+  private void reads(NodeName node, String... patterns) throws Exception {
+    for (String file : List.of("vm-100-disk-0.qcow2", "vm-100-disk-1.raw")) {
+      Path disk = dir.resolve("own-" + node + "/images/100/" + file);
+      reads(file.replaceFirst(".*\\.", ""), disk, patterns);
+    }
+  }
+
+  @Test
+  void aReplicaFollowsItsGuestAndTakesItsPlace() throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    copy(source, NODE2, SLOW); // too slow for this test if empty blocks counted
+    reads(NODE2, "-P 5 1M 1M", "-P 0 2M 18M");
+    write(source, "-P 6 3M 64k");
+    copy(source, NODE2);
+    assertThat(bases(destination)).doesNotContain(Basis.NOTHING);
+    reads(NODE2, "-P 5 1M 1M", "-P 6 3M 64k");
+
+    // What a qcow2 file remembers outlives the guest's QEMU.
+    write(source, "-P 7 4M 1M");
+    source.stop(VM, false, Progress.SILENT);
+    copy(source, NODE2);
+    assertThat(bases(destination).getFirst()).isNotEqualTo(Basis.NOTHING);
+    reads(NODE2, "-P 7 4M 1M");
+    copy(source, NODE2);
+    assertThat(bases(destination)).containsExactly(Basis.REPLICA, Basis.REPLICA);
+
+    // Node 1 is lost after it wrote more.
+    source.start(VM, false, Progress.SILENT);
+    write(source, "-P 8 4M 1M");
+    source.stop(VM, false, Progress.SILENT);
+    giveToNode2();
+    destination.start(VM, false, Progress.SILENT);
+    reads(NODE2, "-P 5 1M 1M", "-P 7 4M 1M");
+    write(destination, "-P 9 5M 1M");
+    copy(destination, NODE1);
+    reads(NODE1, "-P 7 4M 1M", "-P 9 5M 1M");
+    try (var files = Files.list(dir.resolve("own-node1/images/100"))) {
+      assertThat(files.map(Path::getFileName).map(String::valueOf).sorted())
+          .hasSize(4)
+          .anyMatch(name -> name.matches("vm-100-conflict-[0-9]+-[0-9]+-disk-0.qcow2"));
+    }
+  }
+
+  @Test
+  void aCopyLetsOthersPassAndGoesOnWhereItWas() throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 0 20M");
+    copy(source, NODE2);
+    write(source, "-P 6 0 12M");
+    var slow = CompletableFuture.supplyAsync(this::slowly);
+    await().atMost(LIMIT).until(() -> log.stream().anyMatch(line -> line.startsWith("scsi0: ")));
+    write(source, "-P 7 1M 1M"); // the monitor is another operation on the guest
+    assertThat(slow.get()).isEmpty();
+    reads(NODE2, "-P 5 0 20M");
+    assertThat(destination.replication().holding(VM).replica().phase())
+        .isEqualTo(Replica.Phase.RESTING);
+    copy(source, NODE2);
+    assertThat(bases(destination)).containsExactly(Basis.REST, Basis.REST);
+    reads(NODE2, "-P 6 0 1M", "-P 7 1M 1M", "-P 6 2M 10M", "-P 5 12M 8M");
+    assertThat(source.machines().monitor(VM, "info block-jobs")).contains("No active jobs");
+    destination.replication().removeHere(VM);
+    assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();
+  }
+
+  @Test
+  void aGuestMovesToItsReplicaAndBackWithWhatChanged() throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 0 20M");
+    copy(source, NODE2);
+    write(source, "-P 6 1M 1M");
+    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    assertThat(state(destination)).isEqualTo("running");
+    write(destination, "-P 7 2M 1M");
+    reads(NODE2, "-P 5 0 1M", "-P 6 1M 1M", "-P 7 2M 1M");
+
+    destination.stop(VM, false, Progress.SILENT);
+    destination.handOver(VM, NODE1, false, progress);
+    source.start(VM, false, Progress.SILENT);
+    reads(NODE1, "-P 5 0 1M", "-P 6 1M 1M", "-P 7 2M 1M");
+    copy(source, NODE2);
+    assertThat(bases(destination)).startsWith(Basis.REPLICA);
+    try (var files = Files.list(dir.resolve("own-node2/images/100"))) {
+      assertThat(files).hasSize(2);
+    }
+  }
+
+  @Test
+  void aStoppedGuestTakesItsDisksAlong() throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    source.stop(VM, false, Progress.SILENT);
+    source.move(VM, NODE2, TERMS, false, progress);
+    assertThat(dir.resolve("own-node1/images")).isEmptyDirectory();
+    reads(NODE2, "-P 5 1M 1M", "-P 0 2M 18M");
+    destination.start(VM, false, Progress.SILENT);
+    write(destination, "-P 6 2M 1M");
+    reads(NODE2, "-P 5 1M 1M", "-P 6 2M 1M");
+  }
+
+  private Optional<Point> slowly() {
+    try {
+      return source.replication().copy(VM, 0, NODE2, SLOW, Optional.empty(), progress);
+    } catch (Exception failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package org.quorate.guest.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.guest.BackupLog;
+import org.quorate.guest.ScriptedAgent;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Whole;
+import org.quorate.testing.Suite;
+
+/** A guest that was frozen for a copy is thawed, whatever goes wrong. */
+@Tag(Suite.STORAGE)
+class GuestFreezeTest {
+  private static final VmId VM = new VmId(900_131);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
+  Path dir;
+
+  private final BackupLog log = new BackupLog();
+  private StoppedGuests node;
+  private ScriptedAgent agent;
+  private Path marker;
+
+  @BeforeEach
+  void aRunningGuestWithAnAgent() throws Exception {
+    node = new StoppedGuests(dir);
+    node.create(VM, Map.of("memory", "16", "agent", "1", "vmstatestorage", "store"));
+    node.guests.start(VM, false, Progress.SILENT);
+    agent = new ScriptedAgent(Path.of(node.at().files().agent(VM)));
+    marker = Path.of(node.at().files().frozen(VM));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    agent.close();
+    node.guests.stop(VM, true, Progress.SILENT);
+  }
+
+  private void frozenFor(Duration timeout, Whole.Action work) throws Exception {
+    var timeouts = new GuestFreeze.Timeouts(PATIENCE, timeout, Duration.ofMillis(50));
+    new GuestFreeze(node.at(), timeouts).during(VM, node.guests.config(VM), log, work);
+  }
+
+  private void awaitThawed() {
+    await().atMost(PATIENCE).until(() -> !Files.exists(marker) && agent.commands.contains("thaw"));
+    assertThat(agent.frozen).isFalse();
+  }
+
+  @Test
+  void workThatFailsEndsWithAThaw() {
+    Whole.Action failing =
+        () -> {
+          assertThat(agent.frozen).isTrue();
+          throw new IOException("disk full");
+        };
+    assertThatThrownBy(() -> frozenFor(PATIENCE, failing)).hasMessage("disk full");
+    assertThat(agent.commands).containsExactly("freeze", "thaw");
+    assertThat(marker).doesNotExist();
+  }
+
+  @Test
+  void aTaskCancelledWhileItWaitsForTheFreezeThaws() throws Exception {
+    agent.freezeGate = new CountDownLatch(1);
+    var task =
+        new FutureTask<>(
+            () -> {
+              frozenFor(PATIENCE, () -> log.line("work"));
+              return true;
+            });
+    Thread thread = Thread.ofVirtual().start(task);
+    await().atMost(PATIENCE).until(() -> agent.commands.contains("freeze"));
+    assertThat(marker).as("written before the freeze").exists();
+    thread.interrupt();
+    agent.freezeGate.countDown();
+    thread.join();
+    assertThat(agent.commands).containsExactly("freeze", "thaw");
+  }
+
+  @Test
+  void aPendingInterruptDoesNotPreventTheThaw() throws Exception {
+    frozenFor(PATIENCE, () -> Thread.currentThread().interrupt());
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(agent.commands).containsExactly("freeze", "thaw");
+  }
+
+  @Test
+  void aFreezeWhoseAnswerIsLostIsThawed() throws Exception {
+    agent.losesFreezeAnswer = true;
+    frozenFor(Duration.ofSeconds(1), () -> {});
+    awaitThawed();
+    assertThat(log.warnings.getFirst()).contains("crash-consistent");
+  }
+
+  @Test
+  void aFreezeThatTakesEffectAfterTheTaskHasEndedIsThawed() throws Exception {
+    agent.freezeGate = new CountDownLatch(1);
+    frozenFor(Duration.ofSeconds(1), () -> {});
+    assertThat(log.warnings.getLast()).contains("may still be frozen");
+    agent.freezeGate.countDown();
+    awaitThawed();
+  }
+
+  @Test
+  void aRefusedThawIsRetried() throws Exception {
+    agent.refusesThaw = true;
+    frozenFor(PATIENCE, () -> {});
+    assertThat(marker).exists();
+    agent.refusesThaw = false;
+    awaitThawed();
+  }
+
+  @Test
+  void aPendingThawIsDoneOrReportedBeforeMemoryIsSaved() throws Exception {
+    agent.frozen = true;
+    agent.refusesThaw = true;
+    Files.createFile(marker);
+    node.guests.snapshots().take(VM, "frozen", "", true, log);
+    assertThat(log.warnings).singleElement().asString().contains("fsfreeze-thaw");
+
+    agent.refusesThaw = false;
+    node.guests.snapshots().take(VM, "thawed", "", true, log);
+    assertThat(agent.frozen).isFalse();
+    assertThat(log.warnings).hasSize(1);
+  }
+
+  @Test
+  void anAdministratorsFreezeIsLeftAlone() throws Exception {
+    agent.frozen = true;
+    frozenFor(PATIENCE, () -> {});
+    assertThat(agent.commands).isEmpty();
+    assertThat(log.warnings).singleElement().asString().contains("fsfreeze-thaw");
+  }
+
+  @Test
+  void aRestartedDaemonThaws() throws Exception {
+    agent.frozen = true;
+    Files.createFile(marker);
+    node.guests.adopt((vmid, what) -> {});
+    awaitThawed();
+  }
+
+  @Test
+  void aBackupInterruptedBeforeAnUpgradeIsThawedWithoutAMarker() throws Exception {
+    agent.frozen = true;
+    node.at().store().write(VM, node.guests.config(VM).with("lock", "backup"));
+    node.guests.adopt((vmid, what) -> {});
+    awaitThawed();
+  }
+}

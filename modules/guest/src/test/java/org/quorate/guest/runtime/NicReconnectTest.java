@@ -1,0 +1,30 @@
+package org.quorate.guest.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.storage.node.Storages;
+
+/** An idle node does not read its interfaces at every poll. */
+class NicReconnectTest {
+  @Test
+  void interfacesAreNotReadWhileNoGuestRuns(@TempDir Path dir) throws Exception {
+    NodeName node = new NodeName("node1");
+    Files.createDirectories(dir.resolve("run"));
+    NicReconnect cables =
+        new Guests(
+                GuestSettings.of(node, dir.resolve("pve"), dir.resolve("run")),
+                new Storages(dir.resolve("pve/storage.cfg"), node))
+            .cables();
+    for (int poll = 0; poll < 20; poll++) {
+      assertThat(cables.poll(Progress.SILENT)).isFalse();
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package org.quorate.guest.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.quorate.guest.GuestDiskContent.assertHolds;
+import static org.quorate.guest.GuestDiskContent.write;
+import static org.quorate.guest.blocks.FailingTargets.run;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.disk.Reassignment;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.VolumeChains;
+
+/** Disks whose snapshots are backing volumes are copied correctly, or refused by name. */
+class VolumeChainsTest {
+  private static final VmId VM = new VmId(100);
+  private static final VmId OTHER = new VmId(101);
+  private static final VolumeId DISK = VolumeId.parse("store:100/vm-100-disk-0.qcow2");
+  private static final String MEMBER = "snap-first-vm-100-disk-0.qcow2";
+
+  @TempDir Path dir;
+  private StoppedGuests node;
+  private Path top;
+
+  @BeforeEach
+  void aDiskWithOneSnapshotBehindIt() throws Exception {
+    node = new StoppedGuests(dir);
+    node.create(VM, Map.of("scsi0", "store:0.01,format=qcow2"));
+    top = node.at().storages().path(DISK);
+    write(top, 1, "0 64k");
+    Files.move(top, top.resolveSibling(MEMBER));
+    run("qemu-img", "create", "-f", "qcow2", "-F", "qcow2", "-b", MEMBER, top.toString());
+    write(top, 2, "1M 64k");
+    VmConfig config = node.guests.config(VM);
+    node.at().store().write(VM, config.withSnapshot("first", new TreeMap<>(config.values()), ""));
+  }
+
+  private void assertRefused(String what, ThrowingCallable operation) throws Exception {
+    String before = node.guests.config(VM).text();
+    assertThatThrownBy(operation)
+        .hasMessageContaining("cannot " + what + " '" + DISK + "'")
+        .hasMessageContaining("snapshot-as-volume-chain");
+    assertThat(node.guests.config(VM).text()).isEqualTo(before);
+    assertHolds(top, 1, "0 64k");
+  }
+
+  private void cloneAt(Optional<String> snapshot) throws Exception {
+    Optional<String> none = Optional.empty();
+    Clones.Wish wish =
+        new Clones.Wish(OTHER, none, none, snapshot, Optional.empty(), Optional.empty(), true);
+    node.guests.clones().clone(VM, wish, Progress.SILENT);
+  }
+
+  @Test
+  void snapshotOperationsAreRefused() throws Exception {
+    Snapshots snapshots = node.guests.snapshots();
+    assertThat(snapshots.arePossible(VM)).isFalse();
+    assertRefused("take a snapshot of", () -> snapshots.take(VM, "more", "", Progress.SILENT));
+    assertRefused("roll back", () -> snapshots.rollback(VM, "first", Progress.SILENT));
+    assertRefused(
+        "delete a snapshot of", () -> snapshots.delete(VM, "first", false, Progress.SILENT));
+    assertRefused("clone a snapshot of", () -> cloneAt(Optional.of("first")));
+  }
+
+  @Test
+  void whatWouldSeparateTheChainIsRefused() throws Exception {
+    node.guests.snapshots().delete(VM, "first", true, Progress.SILENT);
+    node.create(OTHER, Map.of());
+    assertRefused("make a template of", () -> node.guests.clones().template(VM, Progress.SILENT));
+    assertRefused(
+        "reassign",
+        () ->
+            node.guests
+                .disks()
+                .give(
+                    new Reassignment.Place(VM, "scsi0", Optional.empty()),
+                    new Reassignment.Place(OTHER, "scsi0", Optional.empty()),
+                    Progress.SILENT));
+  }
+
+  @Test
+  void aFullCloneHoldsTheWholeChain() throws Exception {
+    cloneAt(Optional.empty());
+    Path clone = dir.resolve("store/images/101/vm-101-disk-0.qcow2");
+    assertHolds(clone, 1, "0 64k");
+    assertHolds(clone, 2, "1M 64k");
+  }
+
+  @Test
+  void theRemedyMakesAnOrdinaryDiskAndLeavesNoMember() throws Exception {
+    node.guests.snapshots().delete(VM, "first", true, Progress.SILENT);
+    StorageId other = new StorageId("other");
+    node.guests
+        .disks()
+        .move(VM, "scsi0", other, Optional.empty(), true, Optional.empty(), Progress.SILENT);
+    assertThat(dir.resolve("store/images")).isEmptyDirectory();
+    assertHolds(dir.resolve("other/images/100/vm-100-disk-0.qcow2"), 1, "0 64k");
+    node.guests.snapshots().take(VM, "more", "", Progress.SILENT);
+  }
+
+  @Test
+  void aMemberThatAnotherDiskReadsIsNotFreed() throws Exception {
+    Path second = top.resolveSibling("vm-100-disk-1.qcow2");
+    run("qemu-img", "create", "-f", "qcow2", "-F", "qcow2", "-b", MEMBER, second.toString());
+    node.at().storages().free(VolumeId.parse("store:100/vm-100-disk-1.qcow2"));
+    assertHolds(top, 1, "0 64k");
+  }
+
+  @Test
+  void qcow2OnLvmIsKnownByItsName() throws Exception {
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"), "lvm: san\n\tvgname san\n", StandardOpenOption.APPEND);
+    VolumeChains chains = new VolumeChains(node.at().storages());
+    for (VolumeChains.Operation operation : VolumeChains.Operation.values()) {
+      chains.require(operation, VolumeId.parse("san:vm-100-disk-0"));
+      assertThatThrownBy(() -> chains.require(operation, VolumeId.parse("san:vm-100-disk-0.qcow2")))
+          .hasMessageContaining("'san:vm-100-disk-0.qcow2': it is a qcow2 volume on LVM");
+    }
+  }
+
+  @Test
+  void swtpmNeverGetsAQcow2State() throws Exception {
+    Map<String, String> fresh = Map.of("tpmstate0", "store:1,format=qcow2,version=v2.0");
+    assertThatThrownBy(() -> node.create(OTHER, fresh)).hasMessageContaining("can only be raw");
+
+    VmConfig config = VmConfig.empty().with("tpmstate0", DISK + ",version=v2.0");
+    node.at().store().write(VM, config);
+    assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+        .hasMessageContaining("--format raw");
+    assertHolds(top, 2, "1M 64k");
+  }
+
+  @Test
+  void aChainThatEndsInATemplateIsALinkedClone() throws Exception {
+    node.create(OTHER, Map.of("scsi0", "store:0.01,format=qcow2"));
+    node.guests.clones().template(OTHER, Progress.SILENT);
+    String base = "../101/base-101-disk-0.qcow2";
+    run(
+        "qemu-img",
+        "rebase",
+        "-u",
+        "-F",
+        "qcow2",
+        "-b",
+        base,
+        top.resolveSibling(MEMBER).toString());
+
+    assertThatThrownBy(() -> node.guests.destroy(OTHER, false, false, Progress.SILENT))
+        .hasMessageContaining("needed by linked clones, of VM 100");
+  }
+}

@@ -1,0 +1,256 @@
+package org.quorate.guest.vm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.ReplicatedGuest;
+import org.quorate.guest.blocks.FailingTargets;
+import org.quorate.guest.replication.Basis;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.process.Program;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.quorate.testing.Suite;
+
+/**
+ * Running guests on what a host's kernel brings: thin LVM, ZFS and a mounted NFS server. {@code
+ * bin/test-storages} makes the host: volume groups {@code node1} and {@code node2} with a thin pool
+ * {@code data} each, ZFS datasets of the same names in {@code rpool}, and an NFS server in its own
+ * kernel.
+ */
+@Tag(Suite.KERNEL_GUESTS)
+@EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
+public class KernelStoragesTest extends ReplicatedGuest {
+  @BeforeEach
+  void storages() throws Exception {
+    for (NodeName node : List.of(NODE1, NODE2)) {
+      for (String left : volumes("thin", node)) {
+        var removed = Program.run(List.of("lvremove", "--yes", node + "/" + left), LIMIT);
+      }
+      Files.writeString(
+          dir.resolve("pve/" + node + ".cfg"),
+          """
+
+          lvmthin: thin
+          	vgname %1$s
+          	thinpool data
+          	content images
+
+          zfspool: zfs
+          	pool rpool/%1$s
+          	sparse 1
+          	content images
+
+          nfs: filer
+          	server 127.0.0.1
+          	export /
+          	options vers=4.2
+          	content images
+          """
+              .formatted(node),
+          StandardOpenOption.APPEND);
+    }
+  }
+
+  private void with(String disk) throws Exception {
+    source.stop(VM, false, Progress.SILENT);
+    ConfigChange other =
+        new ConfigChange(
+            Map.of("scsi0", disk), List.of("virtio0"), List.of(), Optional.empty(), false, false);
+    source.set(VM, other, Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+  }
+
+  private static void write(Guests node, String pattern) throws Exception {
+    write(node, "scsi0", pattern);
+  }
+
+  private static void reads(Path disk, String... patterns) throws Exception {
+    reads("raw", disk, patterns);
+  }
+
+  /** The device of a volume on {@code thin} or {@code zfs}. */
+  private static Path device(String storage, NodeName node, String name) {
+    return Path.of(storage.equals("zfs") ? "/dev/zvol/rpool" : "/dev", node.value(), name);
+  }
+
+  private static String disk(Guests node) throws Exception {
+    return node.config(VM).get("scsi0").orElseThrow().split(",", 2)[0];
+  }
+
+  private static List<String> volumes(String storage, NodeName node) throws Exception {
+    List<String> argv =
+        storage.equals("zfs")
+            ? List.of(
+                "zfs", "list", "-H", "-r", "-t", "volume,snapshot", "-o", "name", "rpool/" + node)
+            : List.of("lvs", "--noheadings", "--options", "lv_name", node.value());
+    return Program.run(argv, LIMIT)
+        .output()
+        .lines()
+        .map(String::strip)
+        .map(name -> name.substring(name.lastIndexOf('/') + 1))
+        .filter(name -> !name.equals("data"))
+        .toList();
+  }
+
+  private void move(Guests node, String storage) throws Exception {
+    node.disks()
+        .move(
+            VM,
+            "scsi0",
+            new StorageId(storage),
+            Optional.empty(),
+            true,
+            Optional.empty(),
+            Progress.SILENT);
+  }
+
+  @Test
+  void disksMoveBetweenFilesThinVolumesAndNfsWhileTheGuestRunsAndMoves() throws Exception {
+    with("thin:0.02");
+    write(source, "-P 5 1M 1M");
+    source.snapshots().take(VM, "first", "", Progress.SILENT);
+    source.snapshots().delete(VM, "first", false, Progress.SILENT);
+    source.disks().resize(VM, "scsi0", "+4M", Optional.empty(), false, Progress.SILENT);
+
+    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    assertThat(volumes("thin", NODE1)).isEmpty();
+    write(destination, "-P 6 2M 1M");
+    reads(
+        device("thin", NODE2, VolumeId.parse(disk(destination)).name()),
+        "-P 5 1M 1M",
+        "-P 6 2M 1M");
+
+    move(destination, "filer");
+    assertThat(volumes("thin", NODE2)).isEmpty();
+    Path file = Path.of("/mnt/pve/filer/images").resolve(disk(destination).split(":")[1]);
+    write(destination, "-P 7 3M 1M");
+    reads(file, "-P 5 1M 1M", "-P 6 2M 1M", "-P 7 3M 1M");
+    way.set(new Direct(source));
+    destination.migrations().migrate(VM, NODE1, TERMS, false, progress);
+    await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
+    write(source, "-P 8 4M 1M");
+    reads(file, "-P 7 3M 1M", "-P 8 4M 1M");
+    move(source, "thin");
+    assertThat(file).doesNotExist();
+    reads(device("thin", NODE1, VolumeId.parse(disk(source)).name()), "-P 5 1M 1M", "-P 8 4M 1M");
+    source.stop(VM, false, Progress.SILENT);
+    source.destroy(VM, true, false, Progress.SILENT);
+    assertThat(volumes("thin", NODE1)).isEmpty();
+  }
+
+  @Test
+  void aSyncToAFullThinPoolFailsAndKeepsTheReplica() throws Exception {
+    FailingTargets.run(
+        "lvcreate", "-L", "8M", "--errorwhenfull", "y", "--thinpool", "small", NODE2.value());
+    Path storages = dir.resolve("pve/node2.cfg");
+    Files.writeString(storages, Files.readString(storages).replace("pool data", "pool small"));
+    with("thin:0.02");
+    write(source, "-P 5 0 1M");
+    copy(source, NODE2);
+    write(source, "-P 6 0 16M");
+    source.stop(VM, false, Progress.SILENT);
+
+    assertThatThrownBy(() -> source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress))
+        .isInstanceOf(IOException.class);
+
+    reads(device("thin", NODE2, "vm-100-disk-0"), "-P 5 0 1M", "-P 0 1M 15M");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
+  void aTemplateKeepsItsReplica(String storage) throws Exception {
+    with(storage + ":0.02");
+    write(source, "-P 5 1M 1M");
+    source.stop(VM, false, Progress.SILENT);
+    source.clones().template(VM, progress);
+
+    copy(source, NODE2);
+    copy(source, NODE2);
+    source.handOver(VM, NODE2, false, progress);
+
+    VolumeId base = VolumeId.parse(disk(destination));
+    new Storages(dir.resolve("pve/node2.cfg"), NODE2).activate(base);
+    reads(device(storage, NODE2, base.name()), "-P 5 1M 1M");
+    destination.destroy(VM, false, false, progress);
+    assertThat(volumes(storage, NODE1)).noneMatch(name -> name.startsWith("base-"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
+  void aVolumesReplicaIsAlwaysWholeAndTakesItsPlace(String storage) throws Exception {
+    with(storage + ":0.02");
+    write(source, "-P 5 1M 1M");
+    copy(source, NODE2);
+    assertThat(bases(destination)).containsExactly(Basis.NOTHING);
+    Path replica = device(storage, NODE2, "vm-100-disk-0");
+    reads(replica, "-P 5 1M 1M", "-P 0 2M 1M");
+    if (storage.equals("thin")) {
+      List<String> used =
+          List.of("lvs", "--noheadings", "-o", "data_percent", "node2/vm-100-disk-0");
+      assertThat(Double.parseDouble(Program.run(used, LIMIT).output().strip())).isLessThan(20);
+    }
+    write(source, "-P 6 2M 1M");
+    copy(source, NODE2);
+    assertThat(bases(destination)).containsExactly(Basis.REPLICA);
+    reads(replica, "-P 5 1M 1M", "-P 6 2M 1M");
+    assertThat(volumes(storage, NODE2)).containsExactly("vm-100-disk-0");
+
+    // ZFS knows what changed, also when QEMU was another one.
+    write(source, "-P 4 6M 64k");
+    write(source, "-z -u 1M 512k");
+    source.stop(VM, false, Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+    write(source, "-P 3 9M 64k");
+    copy(source, NODE2);
+    assertThat(bases(destination))
+        .as("%s", log)
+        .containsExactly(storage.equals("zfs") ? Basis.REPLICA : Basis.NOTHING);
+    reads(replica, "-P 4 6M 64k", "-P 3 9M 64k", "-P 0 1M 512k", "-P 5 1536k 512k");
+    source.snapshots().take(VM, "first", "", Progress.SILENT);
+    write(source, "-P 2 6M 64k");
+    copy(source, NODE2);
+    source.snapshots().rollback(VM, "first", Progress.SILENT);
+    source.snapshots().delete(VM, "first", false, Progress.SILENT);
+    source.start(VM, false, Progress.SILENT);
+    copy(source, NODE2);
+    reads(replica, "-P 4 6M 64k");
+
+    // Node 1 is lost after it wrote more.
+    write(source, "-P 7 2M 1M");
+    source.stop(VM, false, Progress.SILENT);
+    giveToNode2();
+    destination.start(VM, false, Progress.SILENT);
+    write(destination, "-P 8 3M 1M");
+    reads(replica, "-P 6 2M 1M", "-P 8 3M 1M");
+    copy(destination, NODE1);
+    assertThat(bases(source)).containsExactly(Basis.NOTHING);
+    reads(device(storage, NODE1, "vm-100-disk-0"), "-P 6 2M 1M", "-P 8 3M 1M");
+    assertThat(volumes(storage, NODE1))
+        .hasSize(2)
+        .anyMatch(name -> name.matches("vm-100-conflict-[0-9]+-[0-9]+-disk-0"));
+    way.set(new Direct(source));
+    destination.migrations().migrate(VM, NODE1, TERMS.withLocalDisks(), false, progress);
+    await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
+    write(source, "-P 9 4M 1M");
+    reads(device(storage, NODE1, "vm-100-disk-0"), "-P 8 3M 1M", "-P 9 4M 1M");
+  }
+}
