@@ -48,7 +48,7 @@ function calls(where: string, text: string): Asked[] {
 const SOURCES = (readdirSync('src', { recursive: true }) as string[]).filter(name => /\.(svelte|ts)$/.test(name)).map((name): [string, string] => [name, readFileSync(join('src', name), 'utf8')]);
 const asked = SOURCES.flatMap(([name, text]) => (name.endsWith('.svelte') ? [...text.matchAll(/<script[^>]*>(.*?)<\/script>/gs)].flatMap(found => calls(name, found[1])) : calls(name, text))).filter(({ path }) => path !== '*');
 
-const TABLE = [...readFileSync('../../docs/api.md', 'utf8').matchAll(/^\| `(\w+) (\/\S*)` \| [^|]* \| ([^|]*) \|/gm)].map(([, verb, path, names]) => ({ verb, path, names: names.replaceAll('*', '').split(',').map(name => name.trim()) }));
+const TABLE = [...readFileSync('../../docs/reference/api.md', 'utf8').matchAll(/^\| `(\w+) (\/\S*)` \| [^|]* \| ([^|]*) \|/gm)].map(([, verb, path, names]) => ({ verb, path, names: names.replaceAll('*', '').split(',').map(name => name.trim()) }));
 
 /** Whether a path leads to a method; a * at its beginning stands for several parts. */
 function leads(path: string, method: string): boolean {

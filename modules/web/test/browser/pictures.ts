@@ -24,7 +24,7 @@ for (const [name, hash, height = 900] of PICTURES) {
     await page.locator('.uplot').last().waitFor();
     await page.waitForLoadState('networkidle');
   }
-  await page.screenshot({ path: `../../docs/${name}.png` });
+  await page.screenshot({ path: `../../docs/images/${name}.png` });
   await end();
 }
 await closeBrowser();

@@ -20,7 +20,7 @@ import org.quorate.api.schema.OpenApi;
 
 /** What is said of the REST API is what the daemon's method table says. */
 class ApiPageTest {
-  private static final Path PAGE = Documents.ROOT.resolve("docs/api.md");
+  private static final Path PAGE = Documents.ROOT.resolve("docs/reference/api.md");
 
   private static List<Method> methods = List.of();
 
@@ -43,7 +43,7 @@ class ApiPageTest {
     if (!current) {
       Files.writeString(PAGE, page);
     }
-    assertThat(current).as("docs/api.md was outdated and is written anew").isTrue();
+    assertThat(current).as("docs/reference/api.md was outdated and is written anew").isTrue();
   }
 
   private static Set<String> lines(String page) {

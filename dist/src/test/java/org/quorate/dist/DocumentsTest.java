@@ -29,8 +29,7 @@ class DocumentsTest {
   private static final Pattern TEST =
       Pattern.compile("(?<![@*\\w])([A-Z]\\w*Test)\\b(?:[.#]([a-z]\\w+))?");
 
-  private static final Pattern OWN_PAGE =
-      Pattern.compile("\\bdocs/(?:design/)?[\\w-]+(?:\\.\\w+)?");
+  private static final Pattern OWN_PAGE = Pattern.compile("\\bdocs(?:/[\\w-]+)+(?:\\.\\w+)?");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]*)(?:#([^)\\s]*))?\\)");
   private static final Pattern SCRIPT =
       Pattern.compile("(?<![\\w./])(\\./|bin/)([a-z][a-z-]*+)\\b");
@@ -97,9 +96,9 @@ class DocumentsTest {
       String name = page.toString();
       pages.add(name);
       pages.add(name.replaceFirst("\\.md$", ""));
-      pages.add(name.replaceFirst("(docs/design/\\d{4})-.*", "$1"));
+      pages.add(name.replaceFirst("(docs/internals/design/\\d{4})-.*", "$1"));
     }
-    pages.add("docs/design");
+
     List<String> missing = new ArrayList<>();
     texts()
         .forEach(

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * Who may call a method, and what its answer may show. The table enforces the rule before the
- * handler runs, and docs/api.md prints it. root@pam may call everything but what nodes ask each
- * other.
+ * handler runs, and docs/reference/api.md prints it. root@pam may call everything but what nodes
+ * ask each other.
  */
 public sealed interface Permission {
   /** Anyone, before any login. */

@@ -7,7 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.corosync.conf.CorosyncText;
 
-/** When the tree's corosync.conf replaces the local one. Source: docs/pmxcfs-protocol.md, 9. */
+/**
+ * When the tree's corosync.conf replaces the local one. Source: docs/internals/pmxcfs-protocol.md,
+ * 9.
+ */
 public final class CorosyncConfRule {
   private static final Pattern VERSION =
       Pattern.compile("^[ \t]*config_version[ \t]*:[ \t]*(\\d{1,18})[ \t\r]*$", Pattern.MULTILINE);

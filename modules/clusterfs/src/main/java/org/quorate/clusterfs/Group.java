@@ -2,7 +2,9 @@ package org.quorate.clusterfs;
 
 import java.nio.charset.StandardCharsets;
 
-/** The CPG groups of a node. Source of the first two: docs/pmxcfs-protocol.md, section 1. */
+/**
+ * The CPG groups of a node. Source of the first two: docs/internals/pmxcfs-protocol.md, section 1.
+ */
 public enum Group {
   /** The configuration files. */
   DCDB("pve_dcdb_v1", 1),

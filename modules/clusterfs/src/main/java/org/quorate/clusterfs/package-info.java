@@ -4,8 +4,8 @@
  * {@code sync}, {@code epoch}, {@code kvstore} and {@code log}; the other sub-packages touch what
  * they are named after.
  *
- * <p>What other members and the database expect is in docs/pmxcfs-protocol.md: "section 3.1" in a
- * comment of these packages is a section of that page.
+ * <p>What other members and the database expect is in docs/internals/pmxcfs-protocol.md: "section
+ * 3.1" in a comment of these packages is a section of that page.
  */
 @org.jspecify.annotations.NullMarked
 package org.quorate.clusterfs;

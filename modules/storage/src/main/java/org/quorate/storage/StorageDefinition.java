@@ -168,7 +168,7 @@ public record StorageDefinition(
                 + id
                 + "' has type '"
                 + type
-                + "', which is not supported yet: see docs/storage.md");
+                + "', which is not supported yet: see docs/guide/storage.md");
   }
 
   private static List<String> words(Section section, String key) {

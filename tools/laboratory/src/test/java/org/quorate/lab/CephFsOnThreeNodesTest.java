@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.testing.Suite;
 
-/** A guest runs from a file on CephFS, in the Ceph cluster of docs/three-nodes.md. */
+/** A guest runs from a file on CephFS, in the Ceph cluster of docs/start/three-nodes.md. */
 @Tag(Suite.CEPH)
 class CephFsOnThreeNodesTest {
   @RegisterExtension

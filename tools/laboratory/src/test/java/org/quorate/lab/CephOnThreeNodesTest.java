@@ -20,8 +20,8 @@ import org.quorate.lab.supervisor.SupervisorClient;
 import org.quorate.testing.Suite;
 
 /**
- * The commands of docs/three-nodes.md build a Ceph cluster on the lab's nodes. Each scenario begins
- * with that cluster healthy and a guest without HA running on it.
+ * The commands of docs/start/three-nodes.md build a Ceph cluster on the lab's nodes. Each scenario
+ * begins with that cluster healthy and a guest without HA running on it.
  */
 @Tag(Suite.CEPH)
 class CephOnThreeNodesTest {

@@ -17,7 +17,7 @@ import org.quorate.lab.plan.Network;
 import org.quorate.testing.Suite;
 
 /**
- * The commands of docs/two-sites.md build a cluster that tolerates the loss of a site. Each
+ * The commands of docs/start/two-sites.md build a cluster that tolerates the loss of a site. Each
  * scenario begins with both sites and the witness healthy and an HA guest running on Ceph.
  */
 @Tag(Suite.SITES)

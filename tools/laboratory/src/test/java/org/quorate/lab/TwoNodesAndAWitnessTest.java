@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.testing.Suite;
 
-/** The commands of docs/two-nodes.md build a cluster that tolerates the loss of a host. */
+/** The commands of docs/start/two-nodes.md build a cluster that tolerates the loss of a host. */
 @Tag(Suite.SITES)
 class TwoNodesAndAWitnessTest {
   private static final Duration LIMIT = Duration.ofMinutes(4);

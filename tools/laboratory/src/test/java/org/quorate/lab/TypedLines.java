@@ -23,13 +23,14 @@ final class TypedLines {
   /**
    * Types them in their order.
    *
-   * @param page below docs
+   * <p>* @param page in docs/start
+   *
    * @param atLeast fewer mean that the page is written in another way
    * @param printed is told what each of them printed
    */
   static void type(TestLab lab, String page, int atLeast, Consumer<String> printed)
       throws IOException {
-    String text = Files.readString(Checkout.ROOT.resolve("docs/" + page));
+    String text = Files.readString(Checkout.ROOT.resolve("docs/start/" + page));
     Map<String, Long> sections = new LinkedHashMap<>();
     String section = "";
     int typed = 0;

@@ -39,7 +39,7 @@ record CreationRights(Guests guests, NewInPool pools) {
                 "the pool counts for a free VMID only, VM.Backup only to restore over an existing"
                     + " guest; with `start`: VM.PowerMgmt; "
                     + OPTIONS
-                    + "; with `archive`: the [backup](access.md#volumes), and"
+                    + "; with `archive`: the [backup](../guide/access.md#volumes), and"
                     + " Datastore.AllocateSpace on the target storages",
                 this::requireCreate));
   }

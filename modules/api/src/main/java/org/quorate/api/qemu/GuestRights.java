@@ -17,7 +17,7 @@ public record GuestRights(Guests guests) {
   static final Permission SKIPLOCK = Permission.rootParameters("skiplock");
 
   /** How the documentation refers to {@link OptionRights}. */
-  static final String OPTIONS = "the [option rules](access.md#guest-options)";
+  static final String OPTIONS = "the [option rules](../guide/access.md#guest-options)";
 
   private static final Permission DISK = Permission.on(VM, "VM.Config.Disk");
 

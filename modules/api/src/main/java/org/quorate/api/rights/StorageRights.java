@@ -23,7 +23,8 @@ public record StorageRights(Storages storages) {
   /** For lists whose rows have a {@code volid}, and a {@code ctime} if they are backups. */
   public static final Permission VISIBLE_VOLUMES =
       Permission.filtered(
-          "the [volumes](access.md#volumes) that the caller may see", StorageRights::isVisible);
+          "the [volumes](../guide/access.md#volumes) that the caller may see",
+          StorageRights::isVisible);
 
   public static final Permission PRUNE =
       Permission.on(STORAGE, VolumeRights.ALLOCATE)
@@ -44,7 +45,7 @@ public record StorageRights(Storages storages) {
   }
 
   public Permission view(Function<Call, VolumeId> volume) {
-    return rule("the right to see the [volume](access.md#volumes)", volume, Use.View::new);
+    return rule("the right to see the [volume](../guide/access.md#volumes)", volume, Use.View::new);
   }
 
   public Permission removal(Function<Call, VolumeId> volume) {
@@ -57,7 +58,7 @@ public record StorageRights(Storages storages) {
 
   public Permission importSource(Function<Call, VolumeId> volume) {
     return rule(
-        "the right to import from the [volume](access.md#volumes)",
+        "the right to import from the [volume](../guide/access.md#volumes)",
         volume,
         written -> new Use.Import());
   }

@@ -10,7 +10,7 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 
-/** The page docs/api.md: how to call the API, and every method in a table. */
+/** The page docs/reference/api.md: how to call the API, and every method in a table. */
 public final class ApiPage {
   /** More names than this are no help in a table's row. */
   private static final int NAMED = 14;
@@ -33,7 +33,7 @@ public final class ApiPage {
 
       * Parameters come as a form, as JSON or in the query. Booleans are `1` and `0`, and `true`, `yes` and `on` are understood.
       * An answer is `{"data": …}`. An error has `message`, for status 400 also `errors` with a reason for each parameter; the status line carries the message too.
-      * Programs use an [API token](access.md#api-tokens). People log in with `POST /access/ticket`: the ticket is the cookie `PVEAuthCookie`, and what is not a GET also needs the header `CSRFPreventionToken`.
+      * Programs use an [API token](../guide/access.md#api-tokens). People log in with `POST /access/ticket`: the ticket is the cookie `PVEAuthCookie`, and what is not a GET also needs the header `CSRFPreventionToken`.
       * What takes long answers with the id of a task (`UPID:…`): `GET /nodes/{node}/tasks/{upid}/status` says `running`, then `stopped` with `exitstatus`.
       * Status 501 says that Quorate does not have a method, and what to use instead.
 

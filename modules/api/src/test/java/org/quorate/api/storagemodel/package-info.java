@@ -1,5 +1,5 @@
 /**
  * A model-based test of storage, replication and backup: random commands run on three nodes, and
- * after each one the volumes are compared with a model. See docs/simulation.md.
+ * after each one the volumes are compared with a model. See docs/internals/simulation.md.
  */
 package org.quorate.api.storagemodel;

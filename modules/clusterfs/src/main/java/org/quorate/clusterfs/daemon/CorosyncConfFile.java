@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's corosync.conf, kept equal to the cluster's by one thread of its own: a reload waits
- * and must not hold the engine up. Source: docs/pmxcfs-protocol.md, section 9.
+ * and must not hold the engine up. Source: docs/internals/pmxcfs-protocol.md, section 9.
  */
 final class CorosyncConfFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CorosyncConfFile.class);

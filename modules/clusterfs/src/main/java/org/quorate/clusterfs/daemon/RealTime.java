@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the threads a change passes through Corosync's own priority (docs/design/0009): on a host
- * whose guests use every processor the configuration files stay as quick as the cluster's messages.
- * What they start later has it too. See sched_setscheduler(2).
+ * Gives the threads a change passes through Corosync's own priority (docs/internals/design/0009):
+ * on a host whose guests use every processor the configuration files stay as quick as the cluster's
+ * messages. What they start later has it too. See sched_setscheduler(2).
  */
 final class RealTime {
   private static final Logger LOG = LoggerFactory.getLogger(RealTime.class);

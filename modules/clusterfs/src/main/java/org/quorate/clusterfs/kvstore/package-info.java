@@ -1,3 +1,6 @@
-/** The nodes' status values, addresses and statistics (docs/pmxcfs-protocol.md, section 10). */
+/**
+ * The nodes' status values, addresses and statistics (docs/internals/pmxcfs-protocol.md, section
+ * 10).
+ */
 @org.jspecify.annotations.NullMarked
 package org.quorate.clusterfs.kvstore;

@@ -29,9 +29,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A directory of recordings (docs/pmxcfs-protocol.md, section 12): {@code NNNN-*.json} single
- * messages in the order one node got them, listed in {@code INDEX.json}; {@code db/*.json} with
- * {@code .sqlite} databases; {@code full-trace-*.jsonl.gz} everything one node saw.
+ * A directory of recordings (docs/internals/pmxcfs-protocol.md, section 12): {@code NNNN-*.json}
+ * single messages in the order one node got them, listed in {@code INDEX.json}; {@code db/*.json}
+ * with {@code .sqlite} databases; {@code full-trace-*.jsonl.gz} everything one node saw.
  *
  * <p>Every reader throws {@link InvalidInput} when a file's content is not what it should be.
  */

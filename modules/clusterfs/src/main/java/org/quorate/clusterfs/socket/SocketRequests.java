@@ -27,7 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
  * The requests of the socket: a line each, answered by a line; a refusal is one with a sentence.
  */
 final class SocketRequests {
-  /** A value's limit in the cluster (docs/pmxcfs-protocol.md, section 10). */
+  /** A value's limit in the cluster (docs/internals/pmxcfs-protocol.md, section 10). */
   static final int VALUE_MAX = 32 << 10;
 
   /** The key field has 256 bytes with its NUL. */

@@ -18,8 +18,9 @@ import org.quorate.clusterfs.wire.RawText;
 import org.sqlite.SQLiteConfig.SynchronousMode;
 
 /**
- * The tree's rows in SQLite, in the schema pmxcfs uses (docs/pmxcfs-protocol.md, section 5.1), so
- * that either program can take over the other's file. It can hold a {@link Reserve} of disk space.
+ * The tree's rows in SQLite, in the schema pmxcfs uses (docs/internals/pmxcfs-protocol.md, section
+ * 5.1), so that either program can take over the other's file. It can hold a {@link Reserve} of
+ * disk space.
  */
 public final class SqliteStore implements AutoCloseable {
   private static final long ROOT = 0; // the inode of the row that holds the root's version

@@ -11,7 +11,7 @@ import org.quorate.model.InvalidInput;
 
 /**
  * The changes of a round, from their delivery to their application: at once, or when the leader has
- * opened the gate and told their order (docs/design/0006).
+ * opened the gate and told their order (docs/internals/design/0006).
  */
 final class Changes {
   /** A membership change follows what a node misses, sooner than this. */

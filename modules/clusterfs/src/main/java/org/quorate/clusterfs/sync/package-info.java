@@ -1,6 +1,6 @@
 /**
  * The state machine both groups share: membership change, synchronisation, queues, verification
- * (docs/pmxcfs-protocol.md, sections 3 and 7). What the messages mean is the {@link
+ * (docs/internals/pmxcfs-protocol.md, sections 3 and 7). What the messages mean is the {@link
  * org.quorate.clusterfs.sync.Application}'s.
  */
 @org.jspecify.annotations.NullMarked

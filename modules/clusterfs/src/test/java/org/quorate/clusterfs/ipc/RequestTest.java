@@ -18,7 +18,7 @@ import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
 import org.quorate.testing.property.Size;
 
-/** Requests as bytes, by the numbers of docs/pmxcfs-protocol.md. */
+/** Requests as bytes, by the numbers of docs/internals/pmxcfs-protocol.md. */
 class RequestTest {
   private static byte[] text(String text) {
     return text.getBytes(UTF_8);

@@ -22,7 +22,8 @@ public record FenceOptions(OptionalInt delaySeconds, boolean powerOn) {
 
   /**
    * With a single link, a replugged cable or a renegotiating port must not cost the node its power.
-   * The default lease lets guests survive an outage of the same length (docs/design/0010).
+   * The default lease lets guests survive an outage of the same length
+   * (docs/internals/design/0010).
    */
   static final int SINGLE_LINK_DELAY_SECONDS = 4;
 

@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 /**
  * What a node may do, by the age of its lease: the time since it <em>began</em> the last refresh of
  * its lock that succeeded. All numbers are milliseconds of that node's own clock, which counts on
- * while the host sleeps. {@code docs/design/0010-leases.md} proves that a node is past its {@link
- * #victimEndMs} before anybody else acts in its place.
+ * while the host sleeps. {@code docs/internals/design/0010-leases.md} proves that a node is past
+ * its {@link #victimEndMs} before anybody else acts in its place.
  *
  * @param renewMs the lock is refreshed at least so often
  * @param startMs a guest's start may begin below this age

@@ -14,7 +14,7 @@ class ManualExamplesTest {
   void theyAreAcceptedTogether() throws IOException {
     FenceConfig config =
         FenceConfig.parse(
-            Files.readAllLines(Checkout.ROOT.resolve("docs/fencing.md")).stream()
+            Files.readAllLines(Checkout.ROOT.resolve("docs/guide/fencing.md")).stream()
                 .filter(line -> line.matches(" {4}(device|connect|options) .*"))
                 .collect(Collectors.joining("\n")));
     assertThat(config.problems()).isEmpty();

@@ -25,7 +25,7 @@ import org.quorate.model.NodeName;
  *
  * <p>A lock has <em>lapsed</em> when this node has seen it unchanged, in one unchanged view of the
  * cluster, for as long as its holder promised to act after a refresh. It may then be broken, if it
- * is still unchanged: docs/design/0010-leases.md, "A member that loses its lease".
+ * is still unchanged: docs/internals/design/0010-leases.md, "A member that loses its lease".
  */
 public final class NodeWatch {
   /** How long an LRM that promises nothing may take to get its lock once it has work. */

@@ -18,7 +18,8 @@ import org.quorate.model.VmId;
 /**
  * The identities of a replicated guest and its disks, and the recovery points that other nodes
  * hold. Guest ids and volume names are reused; identities are not. Only the guest's node changes
- * it. See docs/design/0014-replication.md; {@link ReplicaCatalogText} has the file format.
+ * it. See docs/internals/design/0014-replication.md; {@link ReplicaCatalogText} has the file
+ * format.
  *
  * @param guest random, and gone with the guest
  * @param generation as {@link LocalDisks#generation()} when the disks got their identities

@@ -16,7 +16,7 @@ import org.quorate.operations.schedule.Scheduler;
 /**
  * The records of a node's long operations. An operation writes its record before its first change
  * and removes it after its last; the {@link Recovery} of its kind handles a record that remains.
- * See docs/design/0016-operation-journal.md.
+ * See docs/internals/design/0016-operation-journal.md.
  *
  * <p>Every write is on disk when it returns, even if the thread is interrupted.
  */

@@ -16,7 +16,8 @@ import org.quorate.model.InvalidInput;
 
 /**
  * A guest's backup: a tar archive of its configuration, its disks as qcow2 images, and their
- * digests. QEMU writes and reads the disks in place. See docs/design/0015-backup-format.md.
+ * digests. QEMU writes and reads the disks in place. See
+ * docs/internals/design/0015-backup-format.md.
  *
  * <p>The reading methods throw {@link InvalidInput} for a damaged archive or another kind of file.
  */

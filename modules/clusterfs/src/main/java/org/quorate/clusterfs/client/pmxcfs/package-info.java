@@ -4,7 +4,7 @@
  * holders of locks from the file system's database. The door is {@link
  * org.quorate.clusterfs.client.pmxcfs.PmxcfsClient}.
  *
- * <p>Source: docs/pmxcfs-protocol.md, sections 5, 8 and 11.
+ * <p>Source: docs/internals/pmxcfs-protocol.md, sections 5, 8 and 11.
  */
 @NullMarked
 package org.quorate.clusterfs.client.pmxcfs;

@@ -147,7 +147,7 @@ public final class Cluster {
   /**
    * The witness keeps no data: nodes that are no majority of all votes without it go on when they
    * were in the last quorate membership all the time, or with everybody who was in it
-   * (docs/design/0006).
+   * (docs/internals/design/0006).
    */
   private boolean mayHaveMissed(Set<SimNode> group) {
     if (isMajority(group.size())) {
