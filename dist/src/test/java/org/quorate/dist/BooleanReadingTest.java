@@ -40,7 +40,7 @@ class BooleanReadingTest {
           Map.entry("storage/block/Rbd", "\"protected\""), // output of rbd
           Map.entry("storage/block/LvmActivation.java", "row["), // output of dmsetup
           Map.entry("cli/pvecm/AddCommand.java", "answer"), // typed at a prompt
-          Map.entry("api/access/users/EntryReader.java", ""), // more spellings would grant more
+          Map.entry("access/users/EntryReader.java", ""), // more spellings would grant more
           Map.entry("guest/network/Switch.java", "filtering"), // sysfs
           Map.entry("guest/network/Topology.java", "filtering"), // sysfs
           Map.entry("guest/start/HostMemory.java", "shortage"), // a mode of the kernel

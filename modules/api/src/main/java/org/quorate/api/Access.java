@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.users.Privileges;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.users.Privileges;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -78,7 +79,7 @@ public final class Call {
   }
 
   /** Equal for two calls whose callers may the same. */
-  public Object rights() {
+  public Privileges.Held rights() {
     return held;
   }
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.users.Privileges;
 import org.quorate.operations.tasks.Tasks;
 
 /** Checks what was given against a method's schema, in Proxmox VE's order and words. */

@@ -10,28 +10,28 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.access.ldap.DirectoryRealm;
+import org.quorate.access.login.LoginLog;
+import org.quorate.access.login.PasswordConfirmation;
+import org.quorate.access.login.Realms;
+import org.quorate.access.realm.PasswordCheck;
+import org.quorate.access.realm.PveRealm;
+import org.quorate.access.realm.RealmFile;
+import org.quorate.access.session.Sessions;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.tfa.SecondFactors;
+import org.quorate.access.token.ApiTokens;
 import org.quorate.api.Method;
 import org.quorate.api.access.AccessMethods;
 import org.quorate.api.access.AclMethods;
-import org.quorate.api.access.ApiTokens;
 import org.quorate.api.access.DomainMethods;
 import org.quorate.api.access.FactorMethods;
 import org.quorate.api.access.GroupMethods;
-import org.quorate.api.access.LoginLog;
-import org.quorate.api.access.PasswordCheck;
-import org.quorate.api.access.PasswordConfirmation;
-import org.quorate.api.access.PveRealm;
-import org.quorate.api.access.Realms;
 import org.quorate.api.access.RoleMethods;
-import org.quorate.api.access.Sessions;
+import org.quorate.api.access.SyncMethods;
 import org.quorate.api.access.TokenMethods;
 import org.quorate.api.access.UserMethods;
 import org.quorate.api.access.Welcome;
-import org.quorate.api.access.directory.DirectoryRealm;
-import org.quorate.api.access.directory.RealmFile;
-import org.quorate.api.access.directory.SyncMethods;
-import org.quorate.api.access.factors.SecondFactors;
-import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.model.tree.Tree;
 
@@ -40,8 +40,8 @@ class PveumTest {
   private static final List<Method> TABLE = table();
 
   private static List<Method> table() {
-    UserFiles users =
-        new UserFiles(
+    AccessStore users =
+        new AccessStore(
             new Tree(java.nio.file.Path.of("/nowhere"), Tree.LIMIT),
             (file, edit) -> edit.call(),
             InstantSource.system());

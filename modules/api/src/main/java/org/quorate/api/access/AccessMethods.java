@@ -4,6 +4,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.login.LoginLog;
+import org.quorate.access.login.PasswordConfirmation;
+import org.quorate.access.login.Realms;
+import org.quorate.access.realm.PveRealm;
+import org.quorate.access.realm.RealmFile;
+import org.quorate.access.session.Sessions;
+import org.quorate.access.session.Tickets;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.tfa.Factor;
+import org.quorate.access.tfa.FactorRequirement;
+import org.quorate.access.tfa.SecondFactors;
+import org.quorate.access.users.AccessPath;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -12,13 +25,6 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.directory.RealmFile;
-import org.quorate.api.access.factors.Factor;
-import org.quorate.api.access.factors.FactorRequirement;
-import org.quorate.api.access.factors.SecondFactors;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.AccessPath;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -58,7 +64,7 @@ public final class AccessMethods implements MethodSet {
 
   private final Sessions sessions;
   private final Realms realms;
-  private final UserFiles users;
+  private final AccessStore users;
   private final PveRealm pve;
   private final SecondFactors factors;
   private final LoginLog log;
@@ -72,7 +78,7 @@ public final class AccessMethods implements MethodSet {
       Sessions sessions,
       Realms realms,
       PveRealm pve,
-      UserFiles users,
+      AccessStore users,
       SecondFactors factors,
       LoginLog log,
       Welcome welcome,
@@ -134,15 +140,15 @@ public final class AccessMethods implements MethodSet {
   }
 
   private @Nullable Object changePassword(Call call) throws InterruptedException {
-    UserId user = Custody.user(call.string("userid"));
+    UserId user = AccessParameters.user(call.string("userid"));
     UserFile file = users.file();
 
-    var unused = Custody.known(file, user);
+    var unused = AccessParameters.known(file, user);
     if (!user.realm().equals(PveRealm.NAME)) {
       throw ApiException.parameter(
           "userid", "users of the realm pam have the host's password: change it with 'passwd'");
     }
-    confirmation.require(call, "confirmation-password");
+    AccessParameters.confirmPassword(confirmation, call, "confirmation-password");
     pve.set(user.name(), call.string("password"));
     return null;
   }

@@ -7,6 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.acl.AclLimits;
+import org.quorate.access.acl.Grantor;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.AccessPath;
+import org.quorate.access.users.PrivilegeResolver;
+import org.quorate.access.users.Roles;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -14,21 +22,16 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.AccessPath;
-import org.quorate.api.access.users.Decision;
-import org.quorate.api.access.users.Roles;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
+import org.quorate.api.reserve.Reserves;
 import org.quorate.model.Quoted;
 import org.quorate.model.UserId;
 
 /** {@code /access/acl}: who was given what, and {@code /access/permissions}: what follows. */
 public final class AclMethods implements MethodSet {
 
-  private final UserFiles users;
+  private final AccessStore users;
 
-  public AclMethods(UserFiles users) {
+  public AclMethods(AccessStore users) {
     this.users = users;
   }
 
@@ -118,7 +121,11 @@ public final class AclMethods implements MethodSet {
             return file.revoke(acl);
           }
           UserFile granted = file.grant(acl);
-          AclLimits.require(call, path, file, granted);
+          AclLimits.require(
+              new Grantor(call.may(path, "Permissions.Modify"), Reserves.isAdministrator(call)),
+              path,
+              file,
+              granted);
           return granted;
         });
     return null;
@@ -127,9 +134,9 @@ public final class AclMethods implements MethodSet {
   private static Set<String> holders(Call call, UserFile file, boolean delete) {
     Set<String> holders = new LinkedHashSet<>();
     for (String text : call.list("users")) {
-      UserId user = Custody.user("users", text);
+      UserId user = AccessParameters.user("users", text);
       if (!delete) {
-        var unused = Custody.known(file, user);
+        var unused = AccessParameters.known(file, user);
       }
       holders.add(user.toString());
     }
@@ -152,7 +159,7 @@ public final class AclMethods implements MethodSet {
   private Object permissions(Call call) {
     UserId who = call.optional("userid").map(UserId::parse).orElse(call.user());
 
-    Decision decision = users.decision();
+    PrivilegeResolver decision = users.decision();
     Map<String, Object> answer = new LinkedHashMap<>();
     if (call.optional("path").isPresent()) {
       String path = AccessPath.normal(call.string("path"));

@@ -2,18 +2,18 @@ package org.quorate.api.access;
 
 import java.util.HashSet;
 import java.util.Set;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.AccessPath;
+import org.quorate.access.users.PrivilegeResolver;
+import org.quorate.access.users.Roles;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.AccessPath;
-import org.quorate.api.access.users.Decision;
-import org.quorate.api.access.users.Roles;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.model.UserId;
 
 /** The permission rules for reading and changing permissions (pveum(1), "perm-modify"). */
-record AclRights(UserFiles users) {
+record AclRights(AccessStore users) {
   private static final String MODIFY = "Permissions.Modify";
 
   /** No object has this name, so only propagated privileges reach it. */
@@ -79,7 +79,7 @@ record AclRights(UserFiles users) {
    * privileges away from him that the caller could not give back.
    */
   private void requireNoDemotion(Call call, String path) {
-    UserFile file = users.fileOf(call);
+    UserFile file = users.fileOf(call.rights());
     Set<String> holders = new HashSet<>(call.list("users"));
     holders.addAll(call.list("tokens"));
     Set<String> affected = new HashSet<>(holders);
@@ -90,9 +90,9 @@ record AclRights(UserFiles users) {
     if (affected.isEmpty() || call.list("roles").isEmpty()) {
       return;
     }
-    Decision before = users.decision();
-    Decision after =
-        new Decision(
+    PrivilegeResolver before = users.decision();
+    PrivilegeResolver after =
+        new PrivilegeResolver(
             file.grant(new UserEntry.Acl(true, path, holders, Set.copyOf(call.list("roles")))));
     for (String name : affected) {
       UserId who = UserId.parse(name);

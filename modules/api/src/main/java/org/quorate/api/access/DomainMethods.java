@@ -9,6 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.realm.RealmFile;
+import org.quorate.access.realm.RealmOptions;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.UserEntry;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -17,9 +21,6 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.directory.RealmFile;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.UserEntry;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
@@ -39,10 +40,10 @@ public final class DomainMethods implements MethodSet {
   private static final Map<String, String> BUILT_IN =
       Map.of("pam", "Linux PAM standard authentication", "pve", "Proxmox VE authentication server");
 
-  private final UserFiles files;
+  private final AccessStore files;
   private final RealmFile realms;
 
-  public DomainMethods(UserFiles files, RealmFile realms) {
+  public DomainMethods(AccessStore files, RealmFile realms) {
     this.files = files;
     this.realms = realms;
   }
@@ -72,7 +73,7 @@ public final class DomainMethods implements MethodSet {
             Verb.POST,
             ALL,
             "Add a realm.",
-            RealmSettings.declare(add).build(),
+            RealmParameters.declare(add).build(),
             MAY_CHANGE,
             this::add),
         new Method(
@@ -86,7 +87,7 @@ public final class DomainMethods implements MethodSet {
             Verb.PUT,
             ONE,
             "Change a realm.",
-            RealmSettings.declare(Parameters.builder())
+            RealmParameters.declare(Parameters.builder())
                 .optional("digest", Type.text(64), "Only change what the caller has seen")
                 .optional("delete", Type.LIST, "Settings to go back to their defaults")
                 .build(),
@@ -132,7 +133,7 @@ public final class DomainMethods implements MethodSet {
       return Map.of("type", name);
     }
     Section section = find(realms.read(), name);
-    Map<String, Object> row = RealmSettings.shown(section);
+    Map<String, Object> row = RealmOptions.shown(section);
     row.put("digest", TextDigest.of(files.text(RealmFile.PATH)));
     return row;
   }
@@ -170,12 +171,12 @@ public final class DomainMethods implements MethodSet {
       if (NOT_KEPT.contains(key)) {
         continue;
       }
-      if (!RealmSettings.has(section.type(), key)) {
+      if (!RealmOptions.has(section.type(), key)) {
         throw ApiException.parameter(key, "a realm of type " + section.type() + " has no such");
       }
       out = one.getValue().isBlank() ? out.without(key) : out.with(key, one.getValue());
     }
-    return RealmSettings.checked(out);
+    return RealmOptions.checked(out);
   }
 
   private @Nullable Object change(Call call) {

@@ -6,6 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.login.PasswordConfirmation;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.tfa.Factor;
+import org.quorate.access.tfa.SecondFactors;
+import org.quorate.access.tfa.Totp;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
@@ -15,10 +20,6 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.factors.Factor;
-import org.quorate.api.access.factors.SecondFactors;
-import org.quorate.api.access.factors.Totp;
-import org.quorate.api.access.files.UserFiles;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.UserId;
@@ -36,12 +37,13 @@ public final class FactorMethods implements MethodSet {
   private static final Type TEXT = Type.text(256);
   private static final Type PASSWORD = Type.text(4096);
 
-  private final UserFiles users;
+  private final AccessStore users;
   private final SecondFactors factors;
   private final PasswordConfirmation confirmation;
   private final UserRights rights;
 
-  public FactorMethods(UserFiles users, SecondFactors factors, PasswordConfirmation confirmation) {
+  public FactorMethods(
+      AccessStore users, SecondFactors factors, PasswordConfirmation confirmation) {
     this.users = users;
     this.factors = factors;
     this.confirmation = confirmation;
@@ -108,7 +110,7 @@ public final class FactorMethods implements MethodSet {
             Parameters.none(),
             rights.administer(),
             call -> {
-              UserId user = Custody.user(call.path("userid"));
+              UserId user = AccessParameters.user(call.path("userid"));
               return factors.unlock(user) ? 1 : 0;
             }));
   }
@@ -125,9 +127,9 @@ public final class FactorMethods implements MethodSet {
 
   /** The factors of the path's user. */
   private List<Factor> seen(Call call) {
-    UserId user = Custody.user(call.path("userid"));
+    UserId user = AccessParameters.user(call.path("userid"));
 
-    var unused = Custody.known(users.file(), user);
+    var unused = AccessParameters.known(users.file(), user);
     return factors.of(user);
   }
 
@@ -178,9 +180,9 @@ public final class FactorMethods implements MethodSet {
 
   /** The path's user, after the caller has confirmed the password. */
   private UserId changed(Call call) throws InterruptedException {
-    UserId user = Custody.user(call.path("userid"));
-    var unused = Custody.known(users.file(), user);
-    confirmation.require(call, "password");
+    UserId user = AccessParameters.user(call.path("userid"));
+    var unused = AccessParameters.known(users.file(), user);
+    AccessParameters.confirmPassword(confirmation, call, "password");
     return user;
   }
 

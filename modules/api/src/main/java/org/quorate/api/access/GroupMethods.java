@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -12,26 +15,25 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
 
 /** {@code /access/groups}. */
 public final class GroupMethods implements MethodSet {
-  private static final String GROUPS = Custody.GROUPS;
+  private static final String GROUPS = AccessParameters.GROUPS;
   private static final String GROUP = GROUPS + "/{groupid}";
   private static final Permission MAY_CHANGE = Permission.on(GROUPS, "Group.Allocate");
 
-  private final UserFiles users;
+  private final AccessStore users;
 
-  public GroupMethods(UserFiles users) {
+  public GroupMethods(AccessStore users) {
     this.users = users;
   }
 
   @Override
   public List<Method> methods() {
     Parameters comment =
-        Parameters.builder().optional("comment", Custody.COMMENT, "What the group is for").build();
+        Parameters.builder()
+            .optional("comment", AccessParameters.COMMENT, "What the group is for")
+            .build();
     return List.of(
         new Method(
             Verb.GET,
@@ -45,8 +47,8 @@ public final class GroupMethods implements MethodSet {
             GROUPS,
             "Create a group.",
             Parameters.builder()
-                .required("groupid", Custody.NAME, "Its name")
-                .optional("comment", Custody.COMMENT, "What the group is for")
+                .required("groupid", AccessParameters.NAME, "Its name")
+                .optional("comment", AccessParameters.COMMENT, "What the group is for")
                 .build(),
             MAY_CHANGE,
             this::create),

@@ -8,6 +8,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.Roles;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -16,10 +20,6 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.Roles;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.model.Quoted;
 
 /** {@code /access/roles}: privileges that are given together. */
@@ -28,9 +28,9 @@ public final class RoleMethods implements MethodSet {
   private static final String ROLE = ROLES + "/{roleid}";
   private static final Permission MAY_CHANGE = Permission.on("/access", "Sys.Modify");
 
-  private final UserFiles users;
+  private final AccessStore users;
 
-  public RoleMethods(UserFiles users) {
+  public RoleMethods(AccessStore users) {
     this.users = users;
   }
 
@@ -44,7 +44,7 @@ public final class RoleMethods implements MethodSet {
             ROLES,
             "Create a role.",
             Parameters.builder()
-                .required("roleid", Custody.NAME, "Its name")
+                .required("roleid", AccessParameters.NAME, "Its name")
                 .optional("privs", Type.LIST, "Its privileges")
                 .build(),
             MAY_CHANGE,

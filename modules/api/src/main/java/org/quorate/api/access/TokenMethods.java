@@ -5,6 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.store.SecretFile;
+import org.quorate.access.token.ApiTokens;
+import org.quorate.access.token.TokenLimits;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -12,10 +18,6 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.files.SecretFile;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.model.UserId;
 
 /**
@@ -26,10 +28,10 @@ public final class TokenMethods implements MethodSet {
   private static final String TOKENS = "/access/users/{userid}/token";
   private static final String TOKEN = TOKENS + "/{tokenid}";
 
-  private final UserFiles users;
+  private final AccessStore users;
   private final ApiTokens tokens;
 
-  public TokenMethods(UserFiles users, ApiTokens tokens) {
+  public TokenMethods(AccessStore users, ApiTokens tokens) {
     this.users = users;
     this.tokens = tokens;
   }
@@ -69,8 +71,8 @@ public final class TokenMethods implements MethodSet {
 
   private static Parameters.Builder properties() {
     return Parameters.builder()
-        .optional("comment", Custody.COMMENT, "What the token is for")
-        .optional("expire", Custody.EXPIRE, "Seconds since 1970 until then; 0 for ever")
+        .optional("comment", AccessParameters.COMMENT, "What the token is for")
+        .optional("expire", AccessParameters.EXPIRE, "Seconds since 1970 until then; 0 for ever")
         .optional(
             "privsep",
             Type.BOOLEAN,
@@ -100,9 +102,9 @@ public final class TokenMethods implements MethodSet {
   }
 
   private static UserId owner(Call call, UserFile file) {
-    UserId user = Custody.user(call.path("userid"));
+    UserId user = AccessParameters.user(call.path("userid"));
 
-    return Custody.known(file, user).id();
+    return AccessParameters.known(file, user).id();
   }
 
   private static UserEntry.Token token(Call call, UserFile file) {
@@ -130,7 +132,7 @@ public final class TokenMethods implements MethodSet {
   }
 
   private Object create(Call call) {
-    UserId id = Custody.user(call.path("userid")).withToken(name(call));
+    UserId id = AccessParameters.user(call.path("userid")).withToken(name(call));
     UserEntry.Token fresh = changed(call, new UserEntry.Token(id, 0, true, ""));
     users.requireRoom(SecretFile.TOKENS);
     users.requireRoom(SecretFile.TOKEN_HASHES);
@@ -177,7 +179,7 @@ public final class TokenMethods implements MethodSet {
           UserEntry.Token token = token(call, file);
           return file.without(token).withoutHolder(token.id().toString());
         });
-    users.forgetToken(Custody.user(call.path("userid")).withToken(name(call)));
+    users.forgetToken(AccessParameters.user(call.path("userid")).withToken(name(call)));
     return null;
   }
 }

@@ -5,6 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.account.RemovedUsers;
+import org.quorate.access.realm.PveRealm;
+import org.quorate.access.realm.RealmFile;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.store.SecretFile;
+import org.quorate.access.tfa.SecondFactors;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -12,13 +20,6 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.directory.RealmFile;
-import org.quorate.api.access.factors.SecondFactors;
-import org.quorate.api.access.files.SecretFile;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.removal.RemovedUsers;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;
@@ -28,10 +29,10 @@ public final class UserMethods implements MethodSet {
   private static final String USERS = "/access/users";
   private static final String USER = USERS + "/{userid}";
 
-  private final UserFiles users;
+  private final AccessStore users;
   private final PveRealm passwords;
 
-  public UserMethods(UserFiles users, PveRealm passwords) {
+  public UserMethods(AccessStore users, PveRealm passwords) {
     this.users = users;
     this.passwords = passwords;
   }
@@ -82,10 +83,10 @@ public final class UserMethods implements MethodSet {
 
   private static Parameters.Builder properties() {
     return Parameters.builder()
-        .optional("comment", Custody.COMMENT, "What the user is for")
+        .optional("comment", AccessParameters.COMMENT, "What the user is for")
         .optional("email", Type.text(254), "The user's address")
         .optional("enable", Type.BOOLEAN, "Whether the user may come in (default: 1)")
-        .optional("expire", Custody.EXPIRE, "Seconds since 1970 until then; 0 for ever")
+        .optional("expire", AccessParameters.EXPIRE, "Seconds since 1970 until then; 0 for ever")
         .optional("firstname", Type.text(1024), "First name")
         .optional("lastname", Type.text(1024), "Last name")
         .optional("groups", Type.LIST, "The groups the user is in")
@@ -96,7 +97,7 @@ public final class UserMethods implements MethodSet {
     UserFile file = users.file();
     List<UserEntry.User> all = new ArrayList<>(file.all(UserEntry.User.class));
     if (file.user(UserId.ROOT).isEmpty()) {
-      all.addFirst(Custody.known(file, UserId.ROOT));
+      all.addFirst(AccessParameters.known(file, UserId.ROOT));
     }
     List<Map<String, Object>> rows = new ArrayList<>();
     for (UserEntry.User user : all) {
@@ -132,9 +133,9 @@ public final class UserMethods implements MethodSet {
 
   private Object read(Call call) {
     UserFile file = users.file();
-    UserId id = Custody.user(call.path("userid"));
+    UserId id = AccessParameters.user(call.path("userid"));
 
-    Map<String, Object> row = row(Custody.known(file, id));
+    Map<String, Object> row = row(AccessParameters.known(file, id));
     row.put("groups", file.groupsOf(id));
     Map<String, Object> named = new LinkedHashMap<>();
     for (Map<String, Object> token : TokenMethods.rows(file, id)) {
@@ -145,7 +146,7 @@ public final class UserMethods implements MethodSet {
   }
 
   private @Nullable Object create(Call call) {
-    UserId id = Custody.user(call.string("userid"));
+    UserId id = AccessParameters.user(call.string("userid"));
 
     boolean kept = id.realm().equals(PveRealm.NAME);
     boolean known = kept || id.realm().equals(UserId.ROOT.realm());
@@ -181,11 +182,11 @@ public final class UserMethods implements MethodSet {
   }
 
   private @Nullable Object change(Call call) {
-    UserId id = Custody.user(call.path("userid"));
+    UserId id = AccessParameters.user(call.path("userid"));
     boolean append = call.flag("append", false);
     users.edit(
         file -> {
-          UserEntry.User user = Custody.known(file, id);
+          UserEntry.User user = AccessParameters.known(file, id);
 
           UserFile out = file.with(changed(call, user));
           if (call.optional("groups").isEmpty()) {
@@ -219,14 +220,14 @@ public final class UserMethods implements MethodSet {
   }
 
   private @Nullable Object delete(Call call) {
-    UserId id = Custody.user(call.path("userid"));
+    UserId id = AccessParameters.user(call.path("userid"));
     if (id.equals(UserId.ROOT)) {
       throw ApiException.failed("root@pam cannot be deleted");
     }
 
     users.edit(
         file -> {
-          var unused = Custody.known(file, id);
+          var unused = AccessParameters.known(file, id);
           return file.withoutUsers(List.of(id)).withoutHolders(file.holdersOf(List.of(id)));
         });
     RemovedUsers.revokeCredentials(users, List.of(id));

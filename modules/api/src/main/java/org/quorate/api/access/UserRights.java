@@ -3,19 +3,19 @@ package org.quorate.api.access;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.model.UserId;
 
 /**
  * The permission rules of methods that name a user in {@code userid}. A user is administered by
  * those who hold the privilege on all groups, or on one of that user's groups.
  */
-record UserRights(UserFiles users) {
+record UserRights(AccessStore users) {
   private static final String GROUPS = "/access/groups";
   private static final String MODIFY = "User.Modify";
   private static final String AUDIT = "Sys.Audit";
@@ -113,7 +113,7 @@ record UserRights(UserFiles users) {
   /** A realm sync or an edit by hand can remove a user and keep what the user was given. */
   private void inherit(Call call) {
     UserId user = user(call);
-    UserFile file = users.fileOf(call);
+    UserFile file = users.fileOf(call.rights());
     if (file.user(user).isPresent()) {
       return; // the method refuses it
     }
@@ -133,14 +133,14 @@ record UserRights(UserFiles users) {
   }
 
   private static UserId user(Call call) {
-    return Custody.user(call.variableOrParameter("userid"));
+    return AccessParameters.user(call.variableOrParameter("userid"));
   }
 
   private boolean may(Call call, UserId user, String... privileges) {
     if (call.may(GROUPS, privileges)) {
       return true;
     }
-    UserFile file = users.fileOf(call);
+    UserFile file = users.fileOf(call.rights());
     return file.groupsOf(user).stream().anyMatch(name -> call.may(GROUPS + "/" + name, privileges));
   }
 

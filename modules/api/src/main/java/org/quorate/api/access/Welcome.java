@@ -6,18 +6,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.Decision;
-import org.quorate.api.access.users.Roles;
+import org.quorate.access.login.Capabilities;
+import org.quorate.access.session.Sessions;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.PrivilegeResolver;
+import org.quorate.access.users.Roles;
 import org.quorate.model.UserId;
 
 /** What somebody gets who has proven who he is, however he did it. */
 public final class Welcome {
   private final Sessions sessions;
-  private final UserFiles users;
+  private final AccessStore users;
   private final Supplier<Optional<String>> clusterName;
 
-  public Welcome(Sessions sessions, UserFiles users, Supplier<Optional<String>> clusterName) {
+  public Welcome(Sessions sessions, AccessStore users, Supplier<Optional<String>> clusterName) {
     this.sessions = sessions;
     this.users = users;
     this.clusterName = clusterName;
@@ -39,7 +41,7 @@ public final class Welcome {
     if (user.equals(UserId.ROOT)) {
       return Roles.PRIVILEGES;
     }
-    Decision decision = users.decision();
+    PrivilegeResolver decision = users.decision();
     return decision.paths().stream()
         .flatMap(path -> decision.on(user, path).keySet().stream())
         .collect(Collectors.toSet());

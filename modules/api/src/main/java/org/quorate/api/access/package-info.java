@@ -1,3 +1,3 @@
-/** Who is asking: tickets, CSRF tokens, logins. */
+/** The methods below {@code /access} and their permission rules. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.access;

@@ -16,6 +16,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.ldap.DirectoryRealm;
+import org.quorate.access.login.LoginLog;
+import org.quorate.access.login.PasswordConfirmation;
+import org.quorate.access.login.Realms;
+import org.quorate.access.pam.PamRealm;
+import org.quorate.access.realm.PveRealm;
+import org.quorate.access.realm.RealmFile;
+import org.quorate.access.session.Sessions;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.syslog.SyslogLoginLog;
+import org.quorate.access.tfa.SecondFactors;
+import org.quorate.access.token.ApiTokens;
+import org.quorate.access.users.UserEntry;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -23,29 +36,16 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Request;
 import org.quorate.api.access.AccessMethods;
 import org.quorate.api.access.AclMethods;
-import org.quorate.api.access.ApiTokens;
 import org.quorate.api.access.DomainMethods;
 import org.quorate.api.access.FactorMethods;
 import org.quorate.api.access.GroupMethods;
-import org.quorate.api.access.LoginLog;
-import org.quorate.api.access.PasswordConfirmation;
-import org.quorate.api.access.PveRealm;
-import org.quorate.api.access.Realms;
+import org.quorate.api.access.OpenIdMethods;
 import org.quorate.api.access.RoleMethods;
-import org.quorate.api.access.Sessions;
+import org.quorate.api.access.SyncJobMethods;
+import org.quorate.api.access.SyncMethods;
 import org.quorate.api.access.TokenMethods;
 import org.quorate.api.access.UserMethods;
 import org.quorate.api.access.Welcome;
-import org.quorate.api.access.directory.DirectoryRealm;
-import org.quorate.api.access.directory.RealmFile;
-import org.quorate.api.access.directory.SyncJobs;
-import org.quorate.api.access.directory.SyncMethods;
-import org.quorate.api.access.factors.SecondFactors;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.openid.OpenIdMethods;
-import org.quorate.api.access.pam.PamRealm;
-import org.quorate.api.access.syslog.SyslogLogins;
-import org.quorate.api.access.users.UserEntry;
 import org.quorate.api.backup.BackupDefaults;
 import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.backup.BackupJobs;
@@ -113,7 +113,10 @@ import org.quorate.api.host.network.NetworkMethods;
 import org.quorate.api.host.network.Reload;
 import org.quorate.api.local.CommandLines;
 import org.quorate.api.local.LocalServer;
+import org.quorate.api.metrics.ExportMethods;
 import org.quorate.api.metrics.MetricMethods;
+import org.quorate.api.metrics.RemoteMetrics;
+import org.quorate.api.metrics.RrdMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.options.WakeMethods;
 import org.quorate.api.overview.ChangeMethods;
@@ -138,13 +141,8 @@ import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
 import org.quorate.api.replication.ReplicationJobs;
 import org.quorate.api.replication.ReplicationMethods;
-import org.quorate.api.reserve.FileReserve;
 import org.quorate.api.reserve.Reserves;
 import org.quorate.api.rest.RestServer;
-import org.quorate.api.rrd.files.ExportMethods;
-import org.quorate.api.rrd.files.FigureHistory;
-import org.quorate.api.rrd.files.GuestFigures;
-import org.quorate.api.rrd.files.RrdMethods;
 import org.quorate.api.services.Systemctl;
 import org.quorate.api.storage.ImportMethods;
 import org.quorate.api.storage.StorageFile;
@@ -165,6 +163,9 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.ha.watchdog.Protection;
+import org.quorate.metrics.query.GuestHistory;
+import org.quorate.metrics.query.MetricExport;
+import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -173,6 +174,7 @@ import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.model.service.ServiceManager;
+import org.quorate.model.tree.FileReserve;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Journal;
@@ -203,7 +205,7 @@ public final class ApiDaemon implements AutoCloseable {
   private final Scheduler scheduler;
   private final Journal journal;
   private final HttpsDoor https;
-  private final UserFiles users;
+  private final AccessStore users;
   private final Sessions sessions;
   private final Consoles consoles = new Consoles(System::nanoTime);
   private final MethodTable table;
@@ -211,7 +213,7 @@ public final class ApiDaemon implements AutoCloseable {
   private final LocalServer local;
   private final Watch watch;
   private final Publisher publisher;
-  private final FigureHistory history;
+  private final MetricStore history;
   private final ConfigurationRenewal renewal;
   private final WitnessUpkeep witness;
   private final Closeable interrupted;
@@ -254,13 +256,13 @@ public final class ApiDaemon implements AutoCloseable {
     Guests guests =
         new Guests(guestSettings, storages, new ClusterNodes(cluster, https, quorum), quorum);
     history =
-        FigureHistory.open(
+        MetricStore.open(
             settings.state().resolve("rrd"), () -> living(guests, settings.etcPve()), clock);
     LocalGuests localGuests = new LocalGuests(guests, history, tasks::found);
     Tree tree = new Tree(settings.etcPve(), Tree.LIMIT);
     FileLocks fileLocks =
         new FileLocks(tree, settings.run().resolve("quorate"), clusterFs, cluster);
-    users = new UserFiles(tree, fileLocks::hold, clock);
+    users = new AccessStore(tree, fileLocks::hold, clock);
     GuestConfigs configs = new GuestConfigs(settings.etcPve());
     StorageMethods storageMethods =
         new StorageMethods(
@@ -303,11 +305,10 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(
         new RrdMethods(
             history,
-            new GuestFigures(
+            new GuestHistory(
                 history,
                 (vmid, option) -> guests.config(vmid).get(option).orElse(""),
-                () -> otherMembers(cluster.info()),
-                https)));
+                new RemoteMetrics(() -> otherMembers(cluster.info()), https))));
     Resources resources = new Resources(cluster, configs, users::file);
     methods.add(new ClusterMethods(cluster, resources, configs));
     ChangeMethods changes = new ChangeMethods(clock.millis());
@@ -318,12 +319,12 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(metrics);
     methods.add(
         new ExportMethods(
-            settings.node(),
-            history,
-            resources::of,
-            () -> otherMembers(cluster.info()),
-            https,
-            clock));
+            new MetricExport(
+                settings.node(),
+                history,
+                resources::of,
+                new RemoteMetrics(() -> otherMembers(cluster.info()), https),
+                clock)));
     RealmFile realmFile = new RealmFile(users);
     Realms realms =
         new Realms(
@@ -334,10 +335,11 @@ public final class ApiDaemon implements AutoCloseable {
     SectionFile jobs = new SectionFile(tree, fileLocks::hold, "jobs.cfg");
     SyncMethods sync = new SyncMethods(realmFile, users);
     methods.add(sync);
-    SyncJobs syncJobs = new SyncJobs(jobs, sync, () -> isFirst(cluster, settings.node()), clock);
+    SyncJobMethods syncJobs =
+        new SyncJobMethods(jobs, sync, () -> isFirst(cluster, settings.node()), clock);
     methods.add(syncJobs);
     Welcome welcome = new Welcome(sessions, users, () -> clusterName(cluster));
-    LoginLog logins = new SyslogLogins(line -> clusterLog(clusterFs, SYSLOG_INFO, line));
+    LoginLog logins = new SyslogLoginLog(line -> clusterLog(clusterFs, SYSLOG_INFO, line));
     methods.add(new OpenIdMethods(realmFile, users, sessions, welcome, logins));
     SecondFactors factors = new SecondFactors(users, clock);
     PasswordConfirmation confirmation =
@@ -576,7 +578,12 @@ public final class ApiDaemon implements AutoCloseable {
 
   private void see(ClusterEvent event, ClusterFsView cluster, NodeName self) {
     cluster.see(event);
-    users.see(event);
+    switch (event) {
+      case ClusterEvent.Connected _ -> users.enableCache();
+      case ClusterEvent.Changed _ -> users.invalidateCache();
+      case ClusterEvent.Lost _ -> users.disableCache();
+      case ClusterEvent.Info _ -> {}
+    }
     switch (event) {
       case ClusterEvent.Connected() -> {
         publisher.tellAll();
@@ -614,7 +621,7 @@ public final class ApiDaemon implements AutoCloseable {
     }
   }
 
-  private static List<VmId> poolGuests(UserFiles users, String pool) {
+  private static List<VmId> poolGuests(AccessStore users, String pool) {
     return users.file().all(UserEntry.Pool.class).stream()
         .filter(one -> one.name().equals(pool))
         .flatMap(one -> one.guests().stream())

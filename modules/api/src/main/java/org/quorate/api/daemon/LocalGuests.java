@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.api.overview.GuestStates;
-import org.quorate.api.rrd.files.FigureHistory;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.vm.Guests;
+import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -26,13 +26,13 @@ final class LocalGuests implements GuestStates {
   private static final Logger LOG = LoggerFactory.getLogger(LocalGuests.class);
 
   private final Guests guests;
-  private final FigureHistory history;
+  private final MetricStore history;
   private final RecoveryListener findings;
 
   /**
    * @param findings hears what became of the work of the daemon before
    */
-  LocalGuests(Guests guests, FigureHistory history, RecoveryListener findings) {
+  LocalGuests(Guests guests, MetricStore history, RecoveryListener findings) {
     this.guests = guests;
     this.history = history;
     this.findings = findings;

@@ -6,9 +6,9 @@ import org.quorate.api.host.Host;
 import org.quorate.api.overview.ClusterMethods;
 import org.quorate.api.overview.GuestStates;
 import org.quorate.api.overview.Publisher;
-import org.quorate.api.rrd.files.FigureHistory;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.tasks.TaskMethods;
+import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.StorageId;
 import org.quorate.operations.tasks.TaskList;
 
@@ -17,9 +17,9 @@ final class NodeState {
   private final Host host;
   private final StorageMethods storages;
   private final TaskList tasks;
-  private final FigureHistory history;
+  private final MetricStore history;
 
-  NodeState(Host host, StorageMethods storages, TaskList tasks, FigureHistory history) {
+  NodeState(Host host, StorageMethods storages, TaskList tasks, MetricStore history) {
     this.host = host;
     this.storages = storages;
     this.tasks = tasks;

@@ -21,6 +21,8 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
+import org.quorate.metrics.push.Measurement;
+import org.quorate.metrics.push.MetricServer;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
 import org.quorate.model.config.Flag;

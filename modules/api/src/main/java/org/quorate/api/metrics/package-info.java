@@ -1,3 +1,3 @@
-/** What InfluxDB and Graphite are told of nodes, guests and storages. */
+/** The methods for metric history, metric export and metric servers. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.metrics;

@@ -24,11 +24,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
-import org.quorate.api.access.TicketKeys;
-import org.quorate.api.access.Tickets;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tls.TicketKeys;
 
 /**
  * The key files under /etc/pve. A node alone makes all of them; one that joins finds the cluster's
@@ -265,7 +264,7 @@ public final class ClusterKeys {
       byte[] digest =
           MessageDigest.getInstance("SHA-256")
               .digest(read(csrfKey()).getBytes(StandardCharsets.UTF_8));
-      return new SecretKeySpec(Base64.getEncoder().encode(digest), Tickets.HMAC);
+      return new SecretKeySpec(Base64.getEncoder().encode(digest), TicketKeys.HMAC);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("no SHA-256: " + e.getMessage(), e);
     }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
-import org.quorate.api.access.TicketKeys;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Secret;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tls.TicketKeys;
 
 /**
  * The keys for tickets, read again when their files change: joining a cluster and the daily

@@ -8,6 +8,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -15,9 +18,6 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
@@ -37,13 +37,13 @@ public final class PoolMethods implements MethodSet {
 
   private static final Type COMMENT = Type.text(4096);
 
-  private final UserFiles users;
+  private final AccessStore users;
   private final Function<Call, List<Map<String, Object>>> resources;
 
   /**
    * @param resources the rows of guests and storages that a caller sees
    */
-  public PoolMethods(UserFiles users, Function<Call, List<Map<String, Object>>> resources) {
+  public PoolMethods(AccessStore users, Function<Call, List<Map<String, Object>>> resources) {
     this.users = users;
     this.resources = resources;
   }

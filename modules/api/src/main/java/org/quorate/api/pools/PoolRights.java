@@ -1,15 +1,15 @@
 package org.quorate.api.pools;
 
 import java.util.List;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.UserEntry;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.users.UserEntry;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 
 /** The permission rules of pools. Adding a member gives it to everyone who holds the pool. */
-record PoolRights(UserFiles users) {
+record PoolRights(AccessStore users) {
   private static final String POOL = "/pool/{poolid}";
 
   static final Permission ALLOCATE = Permission.on(POOL, "Pool.Allocate");

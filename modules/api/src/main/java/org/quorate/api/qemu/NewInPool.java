@@ -5,14 +5,13 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.quorate.access.store.VmidClaims;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
-import org.quorate.api.access.users.UserEntry;
-import org.quorate.api.access.users.UserFile;
-import org.quorate.api.rights.EarlyDisks;
-import org.quorate.api.rights.VmidClaims;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -20,6 +19,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.BackupName;
+import org.quorate.storage.usage.EarlyDisks;
 
 /** The option {@code pool}: a new guest belongs to it from the start. */
 final class NewInPool {

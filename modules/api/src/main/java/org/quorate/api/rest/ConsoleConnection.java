@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.quorate.api.ApiException;
 import org.quorate.api.console.ConsoleEnd;
+import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +90,7 @@ final class ConsoleConnection implements ServerConnection {
   private boolean isLockedOut() {
     try {
       return lockedOut.getAsBoolean();
-    } catch (ApiException unreadable) {
+    } catch (ApiException | Refused unreadable) {
       return false;
     }
   }

@@ -20,6 +20,7 @@ import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.api.console.ConsoleEnd;
 import org.quorate.api.console.ConsoleOpener;
+import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -95,7 +96,7 @@ final class ConsoleUpgrade implements Http1Upgrader {
         throw gone;
       }
       return new ConsoleConnection(context, console, () -> identification.isLockedOut(caller));
-    } catch (ApiException | IOException refused) {
+    } catch (ApiException | Refused | IOException refused) {
       LOG.atLevel(level).log("console not opened: {}", refused.getMessage());
       return null;
     }

@@ -4,11 +4,12 @@ import java.security.cert.Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.quorate.access.session.Sessions;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Verb;
-import org.quorate.api.access.Sessions;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
@@ -52,6 +53,7 @@ final class Identification {
    * The caller; a method that is open needs no login.
    *
    * @throws ApiException status 401
+   * @throws Refused when the ticket or token is not valid
    */
   Caller caller(Verb verb, boolean open, Evidence evidence) {
     // Only another node's word counts about whom it asks for; anyone can write headers.
@@ -95,9 +97,9 @@ final class Identification {
         sessions.requireActive(user);
       }
       return false;
-    } catch (ApiException refused) {
+    } catch (Refused refused) {
       // An open console outlives a restart of the cluster file system.
-      return refused.status() == 401;
+      return refused.reason() == Refused.Reason.UNAUTHENTICATED;
     }
   }
 

@@ -11,8 +11,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import org.quorate.access.session.Sessions;
 import org.quorate.api.Dispatcher;
-import org.quorate.api.access.Sessions;
 import org.quorate.api.console.ConsoleOpener;
 import org.quorate.api.pki.NodeTls;
 

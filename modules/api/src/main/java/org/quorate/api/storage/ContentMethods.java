@@ -15,7 +15,6 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.rights.EarlyDisks;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -30,6 +29,7 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.EarlyDisks;
 
 /** {@code /nodes/{node}/storage/{storage}/content}: the volumes of a storage. */
 final class ContentMethods implements MethodSet {

@@ -5,8 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.quorate.api.access.removal.RemovedObjects;
-import org.quorate.api.rights.EarlyDisks;
+import org.quorate.access.acl.RemovedObjects;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
@@ -14,6 +13,7 @@ import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
+import org.quorate.storage.usage.EarlyDisks;
 
 /** {@code storage.cfg}, and what storages need to log in somewhere, which only root reads. */
 public final class StorageFile {

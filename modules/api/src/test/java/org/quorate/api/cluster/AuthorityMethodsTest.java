@@ -24,13 +24,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.access.session.Sessions;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.token.ApiTokens;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
-import org.quorate.api.access.ApiTokens;
-import org.quorate.api.access.Sessions;
-import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.forward.HttpsNodes;
 import org.quorate.api.pki.AuthorityRenewal.Word;
 import org.quorate.api.pki.ClusterKeys;
@@ -206,8 +206,8 @@ class AuthorityMethodsTest {
   }
 
   private static Sessions sessions(Path directory) {
-    UserFiles users =
-        new UserFiles(
+    AccessStore users =
+        new AccessStore(
             new Tree(directory, Tree.LIMIT), (file, edit) -> edit.call(), InstantSource.system());
     return new Sessions(
         new TicketKeyFiles(directory),

@@ -32,12 +32,13 @@ import org.quorate.api.Request;
 import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.metrics.RemoteMetrics;
+import org.quorate.api.metrics.RrdMethods;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.rest.RawHttps;
 import org.quorate.api.rest.TestNode;
-import org.quorate.api.rrd.files.FigureHistory;
-import org.quorate.api.rrd.files.GuestFigures;
-import org.quorate.api.rrd.files.RrdMethods;
+import org.quorate.metrics.query.GuestHistory;
+import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
@@ -50,12 +51,12 @@ class ForwardingTest {
   private static TestNode two;
   private static TestNode stranger;
   private static RawHttps client;
-  private static FigureHistory figures;
+  private static MetricStore figures;
 
   @BeforeAll
   static void start() throws IOException {
     one = new TestNode("one", directory.resolve("pve"), directory, methods("one"));
-    figures = FigureHistory.open(directory.resolve("two"), Set::of, InstantSource.system());
+    figures = MetricStore.open(directory.resolve("two"), Set::of, InstantSource.system());
     two =
         new TestNode(
             "two",
@@ -78,15 +79,16 @@ class ForwardingTest {
     stranger.close();
   }
 
-  private static GuestFigures history(FigureHistory own) {
-    return new GuestFigures(own, (vmid, option) -> "", () -> List.of(two.name), one.others);
+  private static GuestHistory history(MetricStore own) {
+    return new GuestHistory(
+        own, (vmid, option) -> "", new RemoteMetrics(() -> List.of(two.name), one.others));
   }
 
   @Test
   void aGuestThatMovedHereBringsItsHistory() throws IOException {
     figures.guest(new VmId(100), Map.of("cpu", 0.5));
-    try (FigureHistory here =
-        FigureHistory.open(directory.resolve("one"), Set::of, InstantSource.system())) {
+    try (MetricStore here =
+        MetricStore.open(directory.resolve("one"), Set::of, InstantSource.system())) {
       RrdMethods methods = new RrdMethods(here, history(here));
       MethodTable table = new MethodTable(List.of(methods));
       Object rows =

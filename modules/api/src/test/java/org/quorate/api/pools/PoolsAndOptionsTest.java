@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.access.store.AccessStore;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
-import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
@@ -36,7 +36,7 @@ class PoolsAndOptionsTest {
   @BeforeEach
   void start() {
     Tree tree = new Tree(etcPve, Tree.LIMIT);
-    UserFiles users = new UserFiles(tree, (file, edit) -> edit.call(), InstantSource.system());
+    AccessStore users = new AccessStore(tree, (file, edit) -> edit.call(), InstantSource.system());
     List<Map<String, Object>> there =
         List.of(
             Map.of("type", "qemu", "vmid", 100),

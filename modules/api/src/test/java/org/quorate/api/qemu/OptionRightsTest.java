@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.access.users.PrivilegeResolver;
+import org.quorate.access.users.Privileges;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Method;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
-import org.quorate.api.Privileges;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.access.users.Decision;
-import org.quorate.api.access.users.UserFile;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -53,8 +53,8 @@ class OptionRightsTest {
 
   private static final Privileges GIVEN =
       user -> {
-        Decision decision =
-            new Decision(
+        PrivilegeResolver decision =
+            new PrivilegeResolver(
                 UserFile.parse(
                     """
                     role:Disks:VM.Config.Disk:

@@ -16,15 +16,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.api.metrics.RemoteMetrics;
+import org.quorate.api.metrics.RrdMethods;
 import org.quorate.api.replication.GuestReplicator;
 import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicationJobs;
 import org.quorate.api.rest.RawHttps;
 import org.quorate.api.rest.TestNode;
-import org.quorate.api.rrd.files.FigureHistory;
-import org.quorate.api.rrd.files.GuestFigures;
-import org.quorate.api.rrd.files.RrdMethods;
 import org.quorate.guest.vm.Guests;
+import org.quorate.metrics.query.GuestHistory;
+import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import tools.jackson.databind.JsonNode;
@@ -47,7 +48,7 @@ class ReleasedStateTest {
       InstantSource.fixed(Instant.ofEpochSecond(1_798_251_060));
 
   @TempDir private static Path directory;
-  private static FigureHistory metrics;
+  private static MetricStore metrics;
   private static TestNode node1;
   private static TestNode node2;
 
@@ -56,7 +57,7 @@ class ReleasedStateTest {
     ReleasedNode first = ReleasedNode.unpack("node1", directory.resolve("1"));
     Guests guests = first.guests();
     Tree tree = new Tree(first.etcPve(), Tree.LIMIT);
-    metrics = FigureHistory.open(first.state().resolve("rrd"), Set::of, CLOCK);
+    metrics = MetricStore.open(first.state().resolve("rrd"), Set::of, CLOCK);
     node1 =
         new TestNode(
             "node1",
@@ -64,7 +65,10 @@ class ReleasedStateTest {
             taskLogs(first),
             new RrdMethods(
                 metrics,
-                new GuestFigures(metrics, (vmid, option) -> "", List::of, (node, request) -> null)),
+                new GuestHistory(
+                    metrics,
+                    (vmid, option) -> "",
+                    new RemoteMetrics(List::of, (node, request) -> null))),
             new NodeReplicationMethods(
                 new ReplicationJobs(
                     tree,

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.access.store.AccessStore;
 import org.quorate.api.AnyCalls;
 import org.quorate.api.ApiException;
 import org.quorate.api.Handler;
@@ -23,7 +24,6 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.bulk.ClusterBulkMethods;
 import org.quorate.api.ceph.CephFile;
@@ -86,7 +86,7 @@ class EveryMethodTest {
         "user:anna@pve:1:0::::::\nuser:poor@pve:1:0::::::\ngroup:ops:anna@pve::\n"
             + "pool:web::100::\nrole:web:VM.Audit:\n");
     Tree tree = new Tree(etcPve, Tree.LIMIT);
-    UserFiles users = new UserFiles(tree, (file, edit) -> edit.call(), InstantSource.system());
+    AccessStore users = new AccessStore(tree, (file, edit) -> edit.call(), InstantSource.system());
     Resources resources = new Resources(new OneNode(), new GuestConfigs(etcPve), users::file);
     Files.createDirectories(etcPve.resolve("priv"));
     Files.writeString(etcPve.resolve("priv/ceph.client.admin.keyring"), "[client.admin]\n");

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.access.AccessNotices;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
-import org.quorate.api.access.AccessNotices;
 import org.quorate.model.tree.Tree;
 
 /** When a login cannot be checked as configured, it is refused. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import org.quorate.api.access.users.Roles;
+import org.quorate.access.users.Roles;
 import org.quorate.model.UserId;
 
 /**

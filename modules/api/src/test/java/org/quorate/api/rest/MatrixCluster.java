@@ -12,15 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import org.quorate.access.session.Sessions;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.token.ApiTokens;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.Method;
 import org.quorate.api.MethodTable;
 import org.quorate.api.OnBehalf;
 import org.quorate.api.Parameters;
-import org.quorate.api.access.ApiTokens;
-import org.quorate.api.access.Sessions;
-import org.quorate.api.access.TicketKeys;
-import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.console.Consoles;
 import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.daemon.ApiDaemon;
@@ -28,8 +27,8 @@ import org.quorate.api.daemon.ApiSettings;
 import org.quorate.api.forward.HttpsNodes;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeTls;
-import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.model.NodeName;
+import org.quorate.model.tls.TicketKeys;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 
@@ -73,10 +72,10 @@ final class MatrixCluster implements AutoCloseable {
     }
     daemon = new ApiDaemon(settings(directory, etcPve));
     methods = daemon.methods();
-    UserFiles users =
-        new UserFiles(
+    AccessStore users =
+        new AccessStore(
             new Tree(etcPve, Tree.LIMIT), (file, edit) -> edit.call(), InstantSource.system());
-    users.see(new ClusterEvent.Connected());
+    users.enableCache();
     List<Method> idle = methods.stream().map(MatrixCluster::idle).toList();
     table = new MethodTable(List.of(() -> idle), users);
     ClusterKeys keys = new ClusterKeys(etcPve);

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.access.store.AccessStore;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.hardware.HostDevices;
 import org.quorate.api.hardware.MappingMethods;
 import org.quorate.api.pools.PoolMethods;
@@ -50,7 +50,7 @@ class SharedFilesTest {
     Path etcPve = directory.resolve("pve");
     tree = new Tree(etcPve, Tree.LIMIT);
     FileLock lock = (file, edit) -> edit.call();
-    UserFiles users = new UserFiles(tree, lock, InstantSource.system());
+    AccessStore users = new AccessStore(tree, lock, InstantSource.system());
     MethodSet inTask =
         () ->
             List.of(

@@ -12,34 +12,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.access.ldap.DirectoryRealm;
+import org.quorate.access.login.LoginLog;
+import org.quorate.access.login.PasswordConfirmation;
+import org.quorate.access.login.Realms;
+import org.quorate.access.realm.PasswordCheck;
+import org.quorate.access.realm.PveRealm;
+import org.quorate.access.realm.RealmFile;
+import org.quorate.access.session.Sessions;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.tfa.SecondFactors;
+import org.quorate.access.token.ApiTokens;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.OnBehalf;
 import org.quorate.api.access.AccessMethods;
 import org.quorate.api.access.AclMethods;
-import org.quorate.api.access.ApiTokens;
 import org.quorate.api.access.DomainMethods;
 import org.quorate.api.access.FactorMethods;
 import org.quorate.api.access.GroupMethods;
-import org.quorate.api.access.LoginLog;
-import org.quorate.api.access.PasswordCheck;
-import org.quorate.api.access.PasswordConfirmation;
-import org.quorate.api.access.PveRealm;
-import org.quorate.api.access.Realms;
+import org.quorate.api.access.OpenIdMethods;
 import org.quorate.api.access.RoleMethods;
-import org.quorate.api.access.Sessions;
-import org.quorate.api.access.TicketKeys;
+import org.quorate.api.access.SyncJobMethods;
+import org.quorate.api.access.SyncMethods;
 import org.quorate.api.access.TokenMethods;
 import org.quorate.api.access.UserMethods;
 import org.quorate.api.access.Welcome;
-import org.quorate.api.access.directory.DirectoryRealm;
-import org.quorate.api.access.directory.RealmFile;
-import org.quorate.api.access.directory.SyncJobs;
-import org.quorate.api.access.directory.SyncMethods;
-import org.quorate.api.access.factors.SecondFactors;
-import org.quorate.api.access.files.UserFiles;
-import org.quorate.api.access.openid.OpenIdMethods;
 import org.quorate.api.console.Consoles;
 import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.forward.HttpsNodes;
@@ -52,6 +51,7 @@ import org.quorate.api.tasks.TaskMethods;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
+import org.quorate.model.tls.TicketKeys;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.TaskList;
@@ -91,8 +91,8 @@ public final class TestNode implements AutoCloseable {
     keys.ensure(name, List.of("127.0.0.1"), Instant.now());
     tls = NodeTls.load(keys, name);
     TicketKeys ticketKeys = keys.ticketKeys();
-    UserFiles users =
-        new UserFiles(
+    AccessStore users =
+        new AccessStore(
             new Tree(etcPve, Tree.LIMIT), (file, edit) -> edit.call(), InstantSource.system());
     ApiTokens apiTokens = new ApiTokens(users, () -> foreign);
     PveRealm pve = new PveRealm(users);
@@ -113,7 +113,7 @@ public final class TestNode implements AutoCloseable {
     SyncMethods sync = new SyncMethods(realmFile, users);
     sets.add(sync);
     sets.add(
-        new SyncJobs(
+        new SyncJobMethods(
             new SectionFile(new Tree(etcPve, Tree.LIMIT), (file, edit) -> edit.call(), "jobs.cfg"),
             sync,
             () -> true,

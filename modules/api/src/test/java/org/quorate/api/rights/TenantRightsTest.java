@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.access.realm.PveRealm;
+import org.quorate.access.store.AccessStore;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
@@ -27,10 +29,8 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.access.AclMethods;
 import org.quorate.api.access.GroupMethods;
-import org.quorate.api.access.PveRealm;
 import org.quorate.api.access.RoleMethods;
 import org.quorate.api.access.UserMethods;
-import org.quorate.api.access.files.UserFiles;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.backup.BackupRun;
 import org.quorate.api.pools.PoolMethods;
@@ -86,7 +86,7 @@ class TenantRightsTest {
         """);
     Tree tree = new Tree(pve, Tree.LIMIT);
     FileLock lock = (file, edit) -> edit.call();
-    UserFiles users = new UserFiles(tree, lock, InstantSource.system());
+    AccessStore users = new AccessStore(tree, lock, InstantSource.system());
     Storages storages = new Storages(pve.resolve("storage.cfg"), NODE);
     Guests guests = new Guests(GuestSettings.of(NODE, pve, dir.resolve("run")), storages);
     BackupRun backups =

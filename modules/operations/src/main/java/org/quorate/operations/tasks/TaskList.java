@@ -18,14 +18,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import org.quorate.api.ApiException;
-import org.quorate.api.OnBehalf;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
-import org.quorate.model.tree.FileReserve;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,0 +1,3 @@
+/** Editing of users and groups. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.access.account;

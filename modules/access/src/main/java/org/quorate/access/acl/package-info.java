@@ -1,0 +1,3 @@
+/** Editing of roles and access control lists. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.access.acl;

@@ -1,0 +1,169 @@
+package org.quorate.access.ldap;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.naming.Context;
+import javax.naming.NamingEnumeration;
+import javax.naming.NamingException;
+import javax.naming.PartialResultException;
+import javax.naming.directory.SearchControls;
+import javax.naming.directory.SearchResult;
+import javax.naming.ldap.Control;
+import javax.naming.ldap.InitialLdapContext;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.PagedResultsControl;
+import javax.naming.ldap.PagedResultsResponseControl;
+import javax.naming.ldap.StartTlsRequest;
+import javax.naming.ldap.StartTlsResponse;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** One connection to a directory; nobody is logged in before {@link #login}. */
+final class DirectoryConnection implements AutoCloseable {
+  /** A login page waits no longer. */
+  private static final String LIMIT_MS = "5000";
+
+  /** Active Directory's own limit for one answer is 1000. */
+  private static final int PAGE = 500;
+
+  private final SSLContext trust;
+  private final InitialLdapContext context;
+  private final Optional<StartTlsResponse> tls;
+
+  DirectoryConnection(DirectoryServer server, String address) throws NamingException, IOException {
+    Hashtable<String, String> settings = new Hashtable<>();
+    settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.ldap.LdapCtxFactory");
+    settings.put(Context.PROVIDER_URL, address);
+    settings.put(Context.SECURITY_AUTHENTICATION, "none");
+    settings.put(Context.REFERRAL, "ignore");
+    settings.put("com.sun.jndi.ldap.connect.timeout", LIMIT_MS);
+    settings.put("com.sun.jndi.ldap.read.timeout", LIMIT_MS);
+    if (address.startsWith("ldaps")) {
+      settings.put("java.naming.ldap.factory.socket", TlsSockets.class.getName());
+    }
+    trust = server.trust();
+    context = TlsSockets.trusting(trust, () -> new InitialLdapContext(settings, null));
+    tls = server.startTls() ? Optional.of(encrypted(server)) : Optional.empty();
+  }
+
+  private StartTlsResponse encrypted(DirectoryServer server) throws NamingException, IOException {
+    try {
+      StartTlsResponse response =
+          (StartTlsResponse) context.extendedOperation(new StartTlsRequest());
+      if (!server.verify()) {
+        response.setHostnameVerifier((host, session) -> true);
+      }
+      response.negotiate(trust.getSocketFactory());
+      return response;
+    } catch (NamingException | IOException refused) {
+      context.close();
+      throw refused;
+    }
+  }
+
+  void login(String name, String password) throws NamingException {
+    context.addToEnvironment(Context.SECURITY_AUTHENTICATION, "simple");
+    context.addToEnvironment(Context.SECURITY_PRINCIPAL, name);
+    context.addToEnvironment(Context.SECURITY_CREDENTIALS, password);
+    TlsSockets.<@Nullable Object>trusting(
+        trust,
+        () -> {
+          context.reconnect(null);
+          return null;
+        });
+  }
+
+  /**
+   * The entries whose attribute has this value, two at most: names, and "more" in the place of the
+   * rest.
+   */
+  @SuppressWarnings("BanJNDI") // no attributes are asked for, so the JDK builds no objects of them
+  List<String> find(String base, String attribute, String value) throws NamingException {
+    SearchControls controls = below();
+    controls.setCountLimit(2);
+    controls.setReturningAttributes(new String[0]);
+    List<String> found = new ArrayList<>();
+    NamingEnumeration<SearchResult> results =
+        context.search(
+            new LdapName(base), "(" + attribute + "={0})", new Object[] {value}, controls);
+    try {
+      while (results.hasMore()) {
+        found.add(results.next().getNameInNamespace());
+      }
+    } catch (javax.naming.SizeLimitExceededException more) {
+      found.add("more");
+    } catch (PartialResultException elsewhere) {
+      // Active Directory ends a search from a domain's root with references to other partitions.
+    } finally {
+      results.close();
+    }
+    return found;
+  }
+
+  /**
+   * Shows every entry below {@code base} that the filter (RFC 4515) lets through.
+   *
+   * @throws NamingException also when the server tells only some of them
+   */
+  @SuppressWarnings("BanJNDI") // setReturningObjFlag is false: attributes stay text
+  void each(String base, String filter, List<String> attributes, Consumer<SearchResult> entry)
+      throws NamingException, IOException {
+    SearchControls controls = below();
+    controls.setReturningAttributes(attributes.toArray(String[]::new));
+    byte @Nullable [] rest = null;
+    do {
+      context.setRequestControls(
+          new Control[] {new PagedResultsControl(PAGE, rest, Control.NONCRITICAL)});
+      NamingEnumeration<SearchResult> results =
+          context.search(new LdapName(base), filter, controls);
+      try {
+        while (results.hasMore()) {
+          entry.accept(results.next());
+        }
+      } catch (PartialResultException elsewhere) {
+        // Active Directory ends an answer with the names of other domains' servers.
+      } finally {
+        results.close();
+      }
+      rest = cookie(context.getResponseControls());
+    } while (rest != null && rest.length > 0);
+  }
+
+  private static SearchControls below() {
+    SearchControls controls = new SearchControls();
+    controls.setSearchScope(SearchControls.SUBTREE_SCOPE);
+    controls.setReturningObjFlag(false);
+    return controls;
+  }
+
+  private static byte @Nullable [] cookie(Control @Nullable [] controls) {
+    for (Control control : controls == null ? new Control[0] : controls) {
+      if (control instanceof PagedResultsResponseControl page) {
+        return page.getCookie();
+      }
+    }
+    return null;
+  }
+
+  /** Where the server's entries begin, as Active Directory tells it. */
+  @SuppressWarnings("BanJNDI") // one attribute, as text
+  Optional<String> root() throws NamingException {
+    var attribute =
+        context
+            .getAttributes("", new String[] {"defaultNamingContext"})
+            .get("defaultNamingContext");
+    return Optional.ofNullable(attribute == null ? null : attribute.get()).map(Object::toString);
+  }
+
+  @Override
+  public void close() throws NamingException, IOException {
+    if (tls.isPresent()) {
+      tls.get().close();
+    }
+    context.close();
+  }
+}

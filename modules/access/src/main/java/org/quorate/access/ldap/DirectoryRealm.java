@@ -1,0 +1,96 @@
+package org.quorate.access.ldap;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import javax.naming.AuthenticationException;
+import javax.naming.NamingException;
+import org.jspecify.annotations.Nullable;
+import org.quorate.access.realm.RealmFile;
+import org.quorate.model.config.Section;
+
+/**
+ * Checks passwords by logging in to an LDAP server (RFC 4513) with them: as {@code NAME@DOMAIN} to
+ * Active Directory, else as the one entry that a search finds.
+ */
+public final class DirectoryRealm {
+  private static final String WRONG = "Authentication failure";
+
+  private final RealmFile realms;
+
+  public DirectoryRealm(RealmFile realms) {
+    this.realms = realms;
+  }
+
+  /** Whether a realm of domains.cfg is a directory. */
+  public Optional<Section> find(String realm) {
+    return realms.directory(realm);
+  }
+
+  /**
+   * Tries the realm's servers in their order until one answers.
+   *
+   * @return why it is not the user's password, for the log; null when it is
+   */
+  public @Nullable String check(Section realm, String user, String password) {
+    // An LDAP server takes a login without a password as one of nobody, and says yes.
+    if (password.isEmpty() || password.indexOf(0) >= 0) {
+      return WRONG;
+    }
+    DirectoryServer server = DirectoryServer.of(realm);
+    String last = "realm '" + realm.id() + "' names no server";
+    for (String address : server.addresses()) {
+      try {
+        return check(server, address, realm, user, password);
+      } catch (AuthenticationException refused) {
+        return WRONG;
+      } catch (NamingException | IOException away) {
+        last = address + " does not answer: " + away;
+      }
+    }
+    return last;
+  }
+
+  private @Nullable String check(
+      DirectoryServer server, String address, Section realm, String user, String password)
+      throws NamingException, IOException {
+    if (realm.type().equals("ad")) {
+      Optional<String> domain = realm.get("domain");
+      if (domain.isEmpty()) {
+        return "realm '" + realm.id() + "' has no domain";
+      }
+      login(server, address, user + "@" + domain.get(), password);
+      return null;
+    }
+    String searcher = realm.get("bind_dn").orElse("");
+    String secret = searcher.isEmpty() ? "" : realms.password(realm.id());
+    String entry;
+    try (DirectoryConnection search = new DirectoryConnection(server, address)) {
+      if (!searcher.isEmpty()) {
+        try {
+          search.login(searcher, secret);
+        } catch (AuthenticationException refused) {
+          return "the password of bind_dn is wrong";
+        }
+      }
+      String attribute = realm.get("user_attr").orElse("uid");
+      if (!RealmFile.isAttribute(attribute)) {
+        return "user_attr is no attribute's name";
+      }
+      List<String> found = search.find(realm.get("base_dn").orElse(""), attribute, user);
+      if (found.size() != 1) {
+        return found.isEmpty() ? "no such user" : "the name is not unique";
+      }
+      entry = found.getFirst();
+    }
+    login(server, address, entry, password);
+    return null;
+  }
+
+  private static void login(DirectoryServer server, String address, String name, String password)
+      throws NamingException, IOException {
+    try (DirectoryConnection connection = new DirectoryConnection(server, address)) {
+      connection.login(name, password);
+    }
+  }
+}

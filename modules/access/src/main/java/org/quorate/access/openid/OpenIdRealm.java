@@ -1,0 +1,88 @@
+package org.quorate.access.openid;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import org.quorate.model.config.Section;
+
+/**
+ * A realm of the type {@code openid}, read from its section of domains.cfg.
+ *
+ * @param issuer the provider, as its tokens name it
+ * @param clientKey the client's secret; a public client has none
+ * @param usernameClaim which of the provider's words is the user's name here
+ * @param audiences whom tokens may be for, besides this client
+ */
+public record OpenIdRealm(
+    String name,
+    String issuer,
+    String clientId,
+    Optional<Secret> clientKey,
+    String usernameClaim,
+    List<String> scopes,
+    List<String> audiences,
+    Section section) {
+  public static final String TYPE = "openid";
+
+  public static OpenIdRealm of(Section realm) {
+    return new OpenIdRealm(
+        realm.id(),
+        needed(realm, "issuer-url"),
+        needed(realm, "client-id"),
+        realm.get("client-key").map(Secret::of),
+        claim(realm.get("username-claim").orElse("subject")),
+        words(realm.get("scopes").orElse("email profile")),
+        words(realm.get("audiences").orElse("")),
+        realm);
+  }
+
+  /**
+   * An address of the provider.
+   *
+   * @throws Refused when it is none, or less protected than the issuer's own
+   */
+  URI address(String text) {
+    try {
+      URI address = new URI(text);
+      boolean known = "https".equals(address.getScheme()) || "http".equals(address.getScheme());
+      boolean weaker = issuer.startsWith("https:") && !"https".equals(address.getScheme());
+      if (known && !weaker && address.getHost() != null) {
+        return address;
+      }
+    } catch (URISyntaxException malformed) {
+      // Refused below.
+    }
+    throw new Refused(
+        "realm '" + name + "': the provider's address '" + Quoted.of(text) + "' cannot be used");
+  }
+
+  /** Without the section, which has the client key. */
+  @Override
+  public String toString() {
+    return "OpenID realm " + name;
+  }
+
+  private static String needed(Section realm, String key) {
+    return realm
+        .get(key)
+        .orElseThrow(() -> new Refused("realm '" + realm.id() + "' has no " + key));
+  }
+
+  /** Proxmox VE's words for the standard claims (OpenID Connect Core, 5.1). */
+  private static String claim(String name) {
+    return switch (name) {
+      case "subject" -> "sub";
+      case "username" -> "preferred_username";
+      default -> name;
+    };
+  }
+
+  private static List<String> words(String text) {
+    return Stream.of(text.split("[,; ]+")).filter(word -> !word.isEmpty()).toList();
+  }
+}

@@ -1,0 +1,116 @@
+package org.quorate.access.session;
+
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.quorate.access.account.RemovedUsers;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.token.ApiTokens;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+import org.quorate.model.tls.TicketKeys;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Issues and checks tickets with the keys and the time of now. */
+public final class Sessions {
+  private final Supplier<TicketKeys> keys;
+  private final AccessStore users;
+  private final ApiTokens tokens;
+  private final InstantSource clock;
+
+  public Sessions(
+      Supplier<TicketKeys> keys, AccessStore users, ApiTokens tokens, InstantSource clock) {
+    this.users = users;
+    this.keys = keys;
+    this.tokens = tokens;
+    this.clock = clock;
+  }
+
+  /**
+   * Whose ticket it is.
+   *
+   * @throws Refused when it is no good, or when there are no keys
+   */
+  public UserId user(String ticket) {
+    UserId user =
+        holder(ticket)
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Refused.Reason.UNAUTHENTICATED, "permission denied - invalid PVE ticket"));
+    requireActive(user);
+    return user;
+  }
+
+  /** Refuses a user or token that does not exist, is disabled or has expired; root@pam too. */
+  public void requireActive(UserId user) {
+    if (!users.active(user)) {
+      throw new Refused(
+          Refused.Reason.UNAUTHENTICATED,
+          "'" + user + "' does not exist, is disabled or has expired");
+    }
+  }
+
+  /**
+   * Whose API token it is.
+   *
+   * @param text {@code USER@REALM!NAME=SECRET}
+   * @throws Refused when it is no good
+   */
+  public UserId token(String text) {
+    return tokens
+        .find(text)
+        .orElseThrow(
+            () ->
+                new Refused(
+                    Refused.Reason.UNAUTHENTICATED, "permission denied - invalid API token"));
+  }
+
+  public Optional<UserId> find(String ticket) {
+    return holder(ticket).filter(users::active);
+  }
+
+  private Optional<UserId> holder(String ticket) {
+    return Tickets.check(ticket, now(), keys.get())
+        .filter(user -> Tickets.issued(ticket) >= RemovedUsers.ticketsValidFrom(users, user));
+  }
+
+  /** Refuses a change that does not carry the user's CSRF token. */
+  public void requireCsrf(UserId user, String token) {
+    if (!Tickets.isCsrfOf(user, token, now(), keys.get())) {
+      throw new Refused(Refused.Reason.UNAUTHENTICATED, "Permission denied - invalid csrf token");
+    }
+  }
+
+  public String ticket(UserId user) {
+    long time = Math.max(now(), RemovedUsers.ticketsValidFrom(users, user));
+    return Tickets.issue(user, time, keys.get());
+  }
+
+  /** See {@link Tickets#half}. */
+  public String halfTicket(UserId user, Map<String, Object> challenge) {
+    return Tickets.half(user, JsonMapper.shared().writeValueAsString(challenge), now(), keys.get());
+  }
+
+  /** What this half ticket of the user asks; empty when it is none of his. */
+  public Optional<Map<?, ?>> challenge(UserId user, String ticket) {
+    return Tickets.isHalfOf(user, ticket, now(), keys.get())
+        ? Optional.of(JsonMapper.shared().readValue(Tickets.challenge(ticket), Map.class))
+        : Optional.empty();
+  }
+
+  public String csrf(UserId user) {
+    return Tickets.csrf(user, now(), keys.get());
+  }
+
+  /** A text signed with a key that only the cluster's nodes have. */
+  public byte[] signed(byte[] text) {
+    return Tickets.mac(text, keys.get());
+  }
+
+  /** In seconds since 1970. */
+  public long now() {
+    return clock.instant().getEpochSecond();
+  }
+}

@@ -1,0 +1,3 @@
+/** Authentication tickets and CSRF tokens. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.access.session;

@@ -1,0 +1,248 @@
+package org.quorate.access.store;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.quorate.access.users.PrivilegeResolver;
+import org.quorate.access.users.Privileges;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.FileReserve;
+import org.quorate.model.tree.Tree;
+
+/**
+ * {@code user.cfg} as it is now: what was taken away is gone at once on every node. Read when
+ * something in /etc/pve changed, and parsed when the text did.
+ */
+public final class AccessStore implements Privileges {
+  private record Known(String text, UserFile file, PrivilegeResolver decision) {
+    @Override
+    public String toString() {
+      return UserFile.PATH; // The text may hold the secrets of second factors.
+    }
+  }
+
+  /** Equal for the same user as long as nobody's rights change. */
+  private record Rights(Tree tree, PrivilegeResolver decision, UserId user) implements Held {
+    @Override
+    public boolean has(String path, String privilege) {
+      return decision.on(user, path).containsKey(privilege);
+    }
+
+    @Override
+    public Optional<Long> claimed(VmId vmid) throws IOException {
+      return tree.read(VmidClaims.path(vmid)).map(VmidClaims::seconds);
+    }
+  }
+
+  private final Tree tree;
+  private final TextCache texts;
+  private final FileLock lock;
+  private final InstantSource clock;
+
+  /** What was read last; replaced when the text differs. */
+  private volatile @Nullable Known known;
+
+  public AccessStore(Tree tree, FileLock lock, InstantSource clock) {
+    this.tree = tree;
+    this.texts = new TextCache(tree);
+    this.lock = lock;
+    this.clock = clock;
+  }
+
+  /** The caller reports every change of /etc/pve to {@link #invalidateCache} from now on. */
+  public void enableCache() {
+    texts.enable();
+  }
+
+  /** Something in /etc/pve changed. */
+  public void invalidateCache() {
+    texts.invalidate();
+  }
+
+  /** Changes are no longer reported, so every file is read each time. This is the initial state. */
+  public void disableCache() {
+    texts.disable();
+  }
+
+  public UserFile file() {
+    return read().file();
+  }
+
+  /** The file that decided the caller's rights. It is not read again, so lists may ask per row. */
+  public UserFile fileOf(Held held) {
+    return held instanceof Rights rights ? rights.decision().file() : file();
+  }
+
+  public PrivilegeResolver decision() {
+    return read().decision();
+  }
+
+  /**
+   * A user's name as it is written here.
+   *
+   * @param ignoresCase whether capitals make no difference in a realm
+   */
+  public String spelled(String user, Predicate<String> ignoresCase) {
+    String realm = user.substring(user.lastIndexOf('@') + 1);
+    if (!ignoresCase.test(realm)) {
+      return user;
+    }
+    return file().all(UserEntry.User.class).stream()
+        .map(one -> one.id().toString())
+        .filter(user::equalsIgnoreCase)
+        .findFirst()
+        .orElse(user);
+  }
+
+  /** Whether the user or token exists, is enabled and has not expired. */
+  public boolean active(UserId who) {
+    return decision().active(who, now());
+  }
+
+  /** In seconds since 1970. */
+  public long now() {
+    return clock.instant().getEpochSecond();
+  }
+
+  @Override
+  public Optional<Held> of(UserId user) {
+    PrivilegeResolver decision = decision();
+    return decision.active(user, now())
+        ? Optional.of(new Rights(tree, decision, user))
+        : Optional.empty();
+  }
+
+  /**
+   * Changes the file under the cluster's lock.
+   *
+   * @throws Refused what the edit refused, or why the file could not be written
+   */
+  public void edit(UnaryOperator<UserFile> edit) {
+    locked(
+        () -> {
+          UserFile before = UserFile.parse(tree.read(UserFile.PATH).orElse(""));
+          String after = edit.apply(before).text();
+          if (!after.equals(before.text())) {
+            FileReserve.write(tree, UserFile.PATH, before.text(), after);
+          }
+        });
+  }
+
+  /** Whether there is such a secret at all, and what it is. */
+  public Optional<String> secret(SecretFile file, String name) {
+    try {
+      return file.find(texts.read(file.path()).orElse(""), name);
+    } catch (IOException unreadable) {
+      throw unavailable(unreadable);
+    }
+  }
+
+  /** Refuses early what {@link #keep} would refuse after user.cfg was changed. */
+  public void requireRoom(SecretFile file) {
+    FileReserve.requireRoom(file.path(), text(file));
+  }
+
+  /** Takes a token's secret away, however it is kept. */
+  public void forgetToken(UserId token) {
+    keep(SecretFile.TOKENS, token.toString(), null);
+    keep(SecretFile.TOKEN_HASHES, token.toString(), null);
+  }
+
+  /**
+   * Writes a secret.
+   *
+   * @param secret null takes it away
+   */
+  public void keep(SecretFile file, String name, @Nullable String secret) {
+    locked(
+        () -> {
+          String before = tree.read(file.path()).orElse("");
+          String after = file.with(before, name, secret);
+          if (!after.equals(before)) {
+            tree.directories("priv");
+            FileReserve.write(tree, file.path(), before, after);
+          }
+        });
+  }
+
+  /** Removes the secrets that {@code which} selects by name and value, in one write. */
+  public void forget(SecretFile file, BiPredicate<String, String> which) {
+    editText(file.path(), text -> file.without(text, which));
+  }
+
+  /** All of a file with secrets; the same text as long as nothing in /etc/pve changes. */
+  public String text(SecretFile file) {
+    return text(file.path());
+  }
+
+  /** A file beside user.cfg; empty when there is none. */
+  public String text(String path) {
+    return optionalText(path).orElse("");
+  }
+
+  /** As {@link #text(String)}, but tells a missing file from an empty one. */
+  public Optional<String> optionalText(String path) {
+    try {
+      return texts.read(path);
+    } catch (IOException unreadable) {
+      throw unavailable(unreadable);
+    }
+  }
+
+  /** Changes a file beside user.cfg, under the same lock. */
+  public void editText(String path, UnaryOperator<String> edit) {
+    locked(
+        () -> {
+          String before = tree.read(path).orElse("");
+          String after = edit.apply(before);
+          if (!after.equals(before)) {
+            int name = path.lastIndexOf('/');
+            if (name > 0) {
+              tree.directories(path.substring(0, name));
+            }
+            FileReserve.write(tree, path, before, after);
+          }
+        });
+  }
+
+  /** One lock for all: an edit of a user touches his secrets, too. */
+  private void locked(FileLock.Edit edit) {
+    try {
+      lock.edit(UserFile.PATH, edit);
+    } finally {
+      texts.invalidate();
+    }
+  }
+
+  private Known read() {
+    String text;
+    try {
+      text = texts.read(UserFile.PATH).orElse("");
+    } catch (IOException unreadable) {
+      throw unavailable(unreadable);
+    }
+    Known last = known;
+    if (last == null || !last.text().equals(text)) {
+      UserFile file = UserFile.parse(text);
+      last = new Known(text, file, new PrivilegeResolver(file));
+      known = last;
+    }
+    return last;
+  }
+
+  private static Refused unavailable(IOException unreadable) {
+    return new Refused(
+        "the users in /etc/pve cannot be read ("
+            + unreadable.getMessage()
+            + "): see 'systemctl status quorate-clusterfs'");
+  }
+}

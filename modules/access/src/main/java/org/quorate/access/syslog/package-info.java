@@ -1,0 +1,3 @@
+/** Writes logins to syslog, where fail2ban and CrowdSec read them. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.access.syslog;

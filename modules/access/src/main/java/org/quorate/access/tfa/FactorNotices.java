@@ -1,0 +1,34 @@
+package org.quorate.access.tfa;
+
+import java.util.List;
+import java.util.Optional;
+import org.quorate.model.Refused;
+import org.quorate.model.config.FileNotice;
+
+/** Tells when a file of second factors is damaged, and what follows from it. */
+public final class FactorNotices {
+  /** The files, below {@code /etc/pve}. */
+  public static final List<String> PATHS = List.of(ForeignFactors.PATH, SecondFactors.PATH);
+
+  private FactorNotices() {}
+
+  /** The notices for the text of one of {@link #PATHS}. */
+  public static List<FileNotice> of(String path, String text) {
+    if (path.equals(ForeignFactors.PATH)) {
+      return ForeignFactors.read(text).isPresent()
+          ? List.of()
+          : damaged(path, "only users whose second factors were set here can log in");
+    }
+    try {
+      var unused = FactorText.read(Optional.of(text));
+      return List.of();
+    } catch (Refused damaged) {
+      return damaged(path, "nobody can log in with a password");
+    }
+  }
+
+  private static List<FileNotice> damaged(String path, String consequence) {
+    return List.of(
+        new FileNotice(path, 0, "it is damaged, so " + consequence + ": restore or remove it"));
+  }
+}

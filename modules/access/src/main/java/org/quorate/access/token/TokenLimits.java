@@ -1,0 +1,50 @@
+package org.quorate.access.token;
+
+import java.util.List;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+import org.quorate.model.tree.FileReserve;
+
+/** How much of user.cfg one user's API tokens may take. Any user may create tokens. */
+public final class TokenLimits {
+  /** One token for each program is usual, and far fewer. */
+  private static final int MAX_TOKENS = 100;
+
+  /** A hundred tokens with comments of 200 characters; a thirty-second of the file. */
+  private static final int MAX_KIB = 32;
+
+  private TokenLimits() {}
+
+  /**
+   * The file with a new or changed token. A user who is over a limit already may still shrink.
+   *
+   * @param caller root@pam is not limited
+   * @throws Refused naming the limit
+   */
+  public static UserFile with(UserFile before, UserEntry.Token token, UserId caller) {
+    UserFile after = before.with(token);
+    if (caller.equals(UserId.ROOT)) {
+      return after;
+    }
+    UserId owner = token.id().owner();
+    List<UserEntry.Token> old = before.tokensOf(owner);
+    List<UserEntry.Token> now = after.tokensOf(owner);
+    if (now.size() > Math.max(MAX_TOKENS, old.size())) {
+      throw new Refused(
+          "user '%s' has reached the limit of %d API tokens: delete one"
+              .formatted(owner, MAX_TOKENS));
+    }
+    if (bytes(now) > Math.max(MAX_KIB << 10, bytes(old))) {
+      throw new Refused(
+          "the API tokens of user '%s' would exceed the limit of %d KiB: shorten their comments"
+              .formatted(owner, MAX_KIB));
+    }
+    return after;
+  }
+
+  private static int bytes(List<UserEntry.Token> tokens) {
+    return tokens.stream().mapToInt(token -> FileReserve.bytes(token.line())).sum();
+  }
+}

@@ -1,0 +1,146 @@
+package org.quorate.access.users;
+
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.Secret;
+import org.quorate.model.UserId;
+
+/** Reads one line of {@code user.cfg}; tells of what it leaves out. */
+final class EntryReader {
+  /** Names of groups, pools and roles. */
+  static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,127}");
+
+  private static final int TIME_DIGITS = 12;
+
+  private final String[] fields;
+  private final Consumer<String> notices;
+
+  private EntryReader(String line, Consumer<String> notices) {
+    fields = line.split(":", -1);
+    this.notices = notices;
+  }
+
+  /**
+   * What the line says; null for a kind that is not known here.
+   *
+   * @param notices takes what was left out of a list
+   * @throws InvalidInput when the line cannot count
+   */
+  static @Nullable UserEntry read(String line, Consumer<String> notices) {
+    EntryReader in = new EntryReader(line, notices);
+    return switch (in.fields[0].strip()) {
+      case "user" -> in.user();
+      case "token" -> in.token();
+      case "group" -> new UserEntry.Group(in.name(1), in.members(2), in.text(3));
+      case "pool" -> new UserEntry.Pool(in.name(1), in.text(2), in.list(3), in.list(4));
+      case "role" -> new UserEntry.Role(in.name(1), in.privileges(2));
+      case "acl" -> in.acl();
+      default -> null;
+    };
+  }
+
+  /** The {@link UserEntry#key} of a line about a user or token, even if it cannot be read. */
+  static @Nullable String accountKey(String line) {
+    EntryReader in = new EntryReader(line, notice -> {});
+    String kind = in.field(0);
+    return kind.equals("user") || kind.equals("token") ? kind + ":" + in.field(1) : null;
+  }
+
+  private UserEntry user() {
+    UserId id = UserId.parse(field(1));
+    if (id.isToken()) {
+      throw new InvalidInput("a user has no '!' in its realm");
+    }
+    return new UserEntry.User(
+        id, flag(2, "enable"), time(3), text(4), text(5), text(6), text(7), Secret.of(text(8)));
+  }
+
+  private UserEntry token() {
+    UserId id = UserId.parse(field(1));
+    if (!id.isToken()) {
+      throw new InvalidInput("a token is named USER@REALM!NAME");
+    }
+    // Privileges are separate unless the line clearly says that they are not.
+    return new UserEntry.Token(id, time(2), !field(3).equals("0"), text(4));
+  }
+
+  private UserEntry acl() {
+    boolean propagate = flag(1, "propagate");
+    Set<String> holders = list(3);
+    Set<String> roles = list(4);
+    if (holders.isEmpty() || roles.isEmpty()) {
+      throw new InvalidInput("this gives nobody anything: name users and roles");
+    }
+    return new UserEntry.Acl(propagate, AccessPath.normal(field(2)), holders, roles);
+  }
+
+  private String field(int index) {
+    return index < fields.length ? fields[index].strip() : "";
+  }
+
+  private String text(int index) {
+    return FieldText.decode(field(index));
+  }
+
+  private String name(int index) {
+    String name = field(index);
+    if (!NAME.matcher(name).matches()) {
+      throw new InvalidInput("'" + Quoted.of(name) + "' is not a name");
+    }
+    return name;
+  }
+
+  private boolean flag(int index, String what) {
+    return switch (field(index)) {
+      case "1" -> true;
+      case "0", "" -> false;
+      default -> throw new InvalidInput(what + " is '" + Quoted.of(field(index)) + "': use 0 or 1");
+    };
+  }
+
+  private long time(int index) {
+    String text = field(index);
+    if (text.isEmpty()) {
+      return 0;
+    }
+    if (text.length() > TIME_DIGITS || !text.matches("[0-9]+")) {
+      throw new InvalidInput(
+          "expire is '" + Quoted.of(text) + "': use seconds since 1970, or 0 for never");
+    }
+    return Long.parseLong(text);
+  }
+
+  private Set<String> list(int index) {
+    Set<String> items = new LinkedHashSet<>(Arrays.asList(field(index).split("[,;\\s]+")));
+    items.remove("");
+    return items;
+  }
+
+  private Set<String> members(int index) {
+    Set<String> members = new LinkedHashSet<>();
+    for (String item : list(index)) {
+      try {
+        members.add(UserId.parse(item).toString());
+      } catch (InvalidInput refused) {
+        notices.accept(refused.getMessage());
+      }
+    }
+    return members;
+  }
+
+  private Set<String> privileges(int index) {
+    Set<String> privileges = list(index);
+    for (String item : privileges) {
+      if (!Roles.PRIVILEGES.contains(item)) {
+        notices.accept("there is no privilege '" + Quoted.of(item) + "'");
+      }
+    }
+    return privileges;
+  }
+}

@@ -1,0 +1,73 @@
+package org.quorate.api.metrics;
+
+import java.util.List;
+import org.quorate.api.Call;
+import org.quorate.api.Handler;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.metrics.query.GuestHistory;
+import org.quorate.metrics.rrd.Timeframe;
+import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.StorageId;
+
+/** {@code rrddata}: how a node, a guest or a storage was in the last hour, day, …. */
+public final class RrdMethods implements MethodSet {
+  private static final Parameters WHICH =
+      Parameters.builder()
+          .required(
+              "timeframe",
+              Type.oneOf("hour", "day", "week", "month", "year", "decade"),
+              "How far back")
+          .optional("cf", Type.oneOf("AVERAGE", "MAX"), "The mean of each step, or its peak")
+          .build();
+
+  private final MetricStore history;
+  private final GuestHistory guests;
+
+  public RrdMethods(MetricStore history, GuestHistory guests) {
+    this.history = history;
+    this.guests = guests;
+  }
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        method(
+            "/nodes/{node}",
+            "How a node was.",
+            Permission.on("/nodes/{node}", "Sys.Audit"),
+            call -> history.ofNode(frame(call), peaks(call))),
+        method(
+            "/nodes/{node}/qemu/{vmid}",
+            "How a guest was, on whatever nodes.",
+            Permission.on("/vms/{vmid}", "VM.Audit"),
+            call -> guests.everywhere(call.vmid(), frame(call), peaks(call))),
+        method(
+            "/nodes/{node}/qemu/{vmid}/quorate",
+            "How a guest was on one node, for the others.",
+            Permission.nodesOnly(),
+            call -> guests.here(call.vmid(), frame(call), peaks(call))),
+        method(
+            "/nodes/{node}/storage/{storage}",
+            "How full a storage was.",
+            Permission.anyOn("/storage/{storage}", "Datastore.Audit", "Datastore.AllocateSpace"),
+            call ->
+                history.ofStorage(new StorageId(call.path("storage")), frame(call), peaks(call))));
+  }
+
+  private static Method method(String of, String description, Permission may, Handler handler) {
+    return new Method(Verb.GET, of + "/rrddata", description, WHICH, may, handler);
+  }
+
+  private static Timeframe frame(Call call) {
+    return Timeframe.of(call.string("timeframe"));
+  }
+
+  private static boolean peaks(Call call) {
+    return call.optional("cf").filter("MAX"::equals).isPresent();
+  }
+}

@@ -1,0 +1,61 @@
+package org.quorate.api.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.access.ldap.ClientCertificate;
+import org.quorate.api.pki.ClusterKeys;
+import org.quorate.model.NodeName;
+import org.quorate.model.tls.UnprovenTls;
+
+/** A directory that asks who calls is shown the realm's certificate; both ends are the test's. */
+class ClientCertificateTest {
+  @TempDir private Path directory;
+
+  @Test
+  void aServerSeesTheCertificate() throws Exception {
+    new ClusterKeys(directory).ensure(new NodeName("node1"), List.of("127.0.0.1"), Instant.now());
+    Path certificate = directory.resolve("nodes/node1/pve-ssl.pem");
+    ClientCertificate proof =
+        new ClientCertificate(certificate, directory.resolve("nodes/node1/pve-ssl.key"));
+    try (SSLServerSocket server =
+        (SSLServerSocket)
+            UnprovenTls.context(proof.managers())
+                .getServerSocketFactory()
+                .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      server.setNeedClientAuth(true);
+      CompletableFuture<Integer> seen = new CompletableFuture<>();
+      Thread.ofVirtual().start(() -> seen.complete(shown(server)));
+      try (SSLSocket client =
+          (SSLSocket)
+              UnprovenTls.context(proof.managers())
+                  .getSocketFactory()
+                  .createSocket(InetAddress.getLoopbackAddress(), server.getLocalPort())) {
+        client.startHandshake();
+        assertThat(seen.join()).isPositive();
+      }
+    }
+    assertThatThrownBy(() -> new ClientCertificate(certificate, certificate).managers())
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("no private key");
+  }
+
+  private static int shown(SSLServerSocket server) {
+    try (SSLSocket one = (SSLSocket) server.accept()) {
+      one.startHandshake();
+      return one.getSession().getPeerCertificates().length;
+    } catch (IOException refused) {
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package org.quorate.metrics.push;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Figures of one thing at one time, under the names that Proxmox VE's dashboards ask for.
+ *
+ * @param name {@code cpustat}, {@code memory}, {@code blockstat} or {@code system}
+ * @param tags whose they are
+ * @param path the same for Graphite: {@code nodes.node1}, {@code qemu.100}
+ * @param values by name, in bytes, seconds, or parts of 1
+ */
+public record Measurement(
+    String name, Map<String, String> tags, List<String> path, Map<String, Number> values) {
+  private static final List<String> GUEST =
+      List.of(
+          "cpu",
+          "maxcpu",
+          "mem",
+          "maxmem",
+          "disk",
+          "maxdisk",
+          "uptime",
+          "netin",
+          "netout",
+          "diskread",
+          "diskwrite");
+
+  /** What rows of {@code /cluster/resources} say. */
+  public static List<Measurement> of(List<Map<String, Object>> rows) {
+    List<Measurement> all = new ArrayList<>();
+    for (Map<String, Object> row : rows) {
+      String node = String.valueOf(row.get("node"));
+      switch (String.valueOf(row.get("type"))) {
+        case "node" -> node(row, node, all);
+        case "storage" -> {
+          String storage = String.valueOf(row.get("storage"));
+          add(
+              all,
+              "system",
+              Map.of("object", "storages", "nodename", node, "host", storage),
+              List.of("storages", node, storage),
+              values(row, "maxdisk=total", "disk=used"));
+        }
+        case "qemu" -> {
+          String vmid = String.valueOf(row.get("vmid"));
+          Map<String, String> tags = new LinkedHashMap<>();
+          tags.put("object", "qemu");
+          tags.put("vmid", vmid);
+          tags.put("nodename", node);
+          tags.put("host", String.valueOf(row.getOrDefault("name", "VM " + vmid)));
+          add(
+              all,
+              "system",
+              tags,
+              List.of("qemu", vmid),
+              values(row, GUEST.stream().map(one -> one + "=" + one).toArray(String[]::new)));
+        }
+        default -> {}
+      }
+    }
+    return all;
+  }
+
+  private static void node(Map<String, Object> row, String node, List<Measurement> all) {
+    Map<String, String> tags = Map.of("object", "nodes", "host", node);
+    List<String> path = List.of("nodes", node);
+    add(all, "cpustat", tags, path, values(row, "cpu=cpu", "maxcpu=cpus"));
+    add(all, "memory", tags, path, values(row, "maxmem=memtotal", "mem=memused"));
+    add(all, "blockstat", tags, path, values(row, "maxdisk=total", "disk=used"));
+    add(all, "system", tags, path, values(row, "uptime=uptime"));
+  }
+
+  private static void add(
+      List<Measurement> all,
+      String name,
+      Map<String, String> tags,
+      List<String> path,
+      Map<String, Number> values) {
+    if (!values.isEmpty()) {
+      all.add(new Measurement(name, tags, path, values));
+    }
+  }
+
+  private static Map<String, Number> values(Map<String, Object> row, String... names) {
+    Map<String, Number> values = new LinkedHashMap<>();
+    for (String name : names) {
+      String[] pair = name.split("=");
+      if (row.get(pair[0]) instanceof Number value) {
+        values.put(pair[1], value);
+      }
+    }
+    return values;
+  }
+
+  /**
+   * A line of InfluxDB's protocol.
+   *
+   * @param seconds since 1970
+   */
+  String influx(long seconds) {
+    return escaped(name)
+        + tags.entrySet().stream()
+            .sorted(Map.Entry.comparingByKey())
+            .map(tag -> "," + escaped(tag.getKey()) + "=" + escaped(tag.getValue()))
+            .collect(Collectors.joining())
+        + " "
+        + values.entrySet().stream()
+            .map(value -> escaped(value.getKey()) + "=" + value.getValue())
+            .collect(Collectors.joining(","))
+        + " "
+        + seconds
+        + "000000000\n";
+  }
+
+  private static String escaped(String text) {
+    return text.replaceAll("[\\p{Cntrl}\\\\]", "_").replaceAll("([,= ])", "\\\\$1");
+  }
+
+  /**
+   * Lines of Graphite's plain protocol.
+   *
+   * @param root what all names begin with
+   */
+  List<String> graphite(String root, long seconds) {
+    String start =
+        root
+            + "."
+            + path.stream()
+                .map(part -> part.replaceAll("[^A-Za-z0-9_-]", "_"))
+                .collect(Collectors.joining("."));
+    return values.entrySet().stream()
+        .map(value -> start + "." + value.getKey() + " " + value.getValue() + " " + seconds + "\n")
+        .toList();
+  }
+}

@@ -1,0 +1,116 @@
+package org.quorate.metrics.query;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.metrics.rrd.Kind;
+import org.quorate.metrics.rrd.Timeframe;
+import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/** A guest's history, put together from all nodes on which it ran. */
+public final class GuestHistory {
+  /** A chart that lacks a slow node's part is better than none. */
+  private static final long PATIENCE_SECONDS = 2;
+
+  private static final Pattern CREATED = Pattern.compile("\\bctime=([0-9]{1,12})\\b");
+
+  /** The text of an option of a guest's configuration, empty when it has none. */
+  public interface Options {
+    /**
+     * Reads it.
+     *
+     * @throws IOException when there is no such guest
+     */
+    String of(VmId vmid, String option) throws IOException;
+  }
+
+  private final MetricStore history;
+  private final Options options;
+  private final MetricPeers peers;
+
+  public GuestHistory(MetricStore history, Options options, MetricPeers peers) {
+    this.history = history;
+    this.options = options;
+    this.peers = peers;
+  }
+
+  /** What this node alone knows. */
+  public List<Map<String, Object>> here(VmId vmid, Timeframe frame, boolean peaks)
+      throws IOException {
+    return history.ofGuest(vmid, frame, peaks);
+  }
+
+  /** What all nodes know of the guest, and nothing of one that had its number before. */
+  public List<Map<String, Object>> everywhere(VmId vmid, Timeframe frame, boolean peaks)
+      throws IOException {
+    long created = created(vmid);
+    List<Map<String, Object>> rows = here(vmid, frame, peaks);
+    long firstRow = created - frame.archive().seconds();
+    if (rows.stream().anyMatch(row -> row.size() == 1 && time(row) > firstRow)) {
+      fill(rows, vmid, frame, peaks);
+    }
+    for (Map<String, Object> row : rows) {
+      if (time(row) <= firstRow) {
+        row.keySet().retainAll(List.of("time"));
+      }
+    }
+    return rows;
+  }
+
+  private void fill(List<Map<String, Object>> rows, VmId vmid, Timeframe frame, boolean peaks) {
+    List<CompletableFuture<Object>> answers =
+        members().stream().map(node -> ask(node, vmid, frame, peaks)).toList();
+    Map<Long, Map<String, Object>> unknown = new LinkedHashMap<>();
+    rows.stream().filter(row -> row.size() == 1).forEach(row -> unknown.put(time(row), row));
+    for (CompletableFuture<Object> answer : answers) {
+      if (answer.join() instanceof List<?> theirs) {
+        for (Object row : theirs) {
+          if (row instanceof Map<?, ?> told && told.get("time") instanceof Number time) {
+            Map<String, Object> ours =
+                unknown.getOrDefault(time.longValue(), new LinkedHashMap<>());
+            for (String figure : Kind.GUEST.figures()) {
+              if (told.get(figure) instanceof Number value) {
+                ours.putIfAbsent(figure, value);
+              }
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private List<NodeName> members() {
+    try {
+      return peers.members();
+    } catch (Refused away) {
+      return List.of();
+    }
+  }
+
+  private CompletableFuture<Object> ask(NodeName node, VmId vmid, Timeframe frame, boolean peaks) {
+
+    return CompletableFuture.<Object>supplyAsync(
+            () -> peers.guestHistory(node, vmid, frame, peaks),
+            task -> Thread.ofVirtual().name("figures of " + node).start(task))
+        .completeOnTimeout(List.of(), PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(failed -> List.of());
+  }
+
+  /** In seconds since 1970; 0 for a guest whose configuration does not tell. */
+  private long created(VmId vmid) throws IOException {
+    Matcher meta = CREATED.matcher(options.of(vmid, "meta"));
+    return meta.find() ? Long.parseLong(meta.group(1)) : 0;
+  }
+
+  private static long time(Map<String, Object> row) {
+    return row.get("time") instanceof Number time ? time.longValue() : 0;
+  }
+}

@@ -1,0 +1,129 @@
+package org.quorate.metrics.query;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.NodeName;
+
+/** The current or recent metrics of the cluster as single data points, for monitoring systems. */
+public final class MetricExport {
+  /** Nobody waits longer for a node that does not answer; its figures are missing then. */
+  private static final long PATIENCE_SECONDS = 10;
+
+  /** What only grows until it starts anew; everything else goes up and down. */
+  private static final Set<String> COUNTERS = Set.of("netin", "netout", "diskread", "diskwrite");
+
+  /** Numbers of {@code /cluster/resources} that say what something is and not how it is. */
+  private static final Set<String> NOT_METRICS = Set.of("vmid", "template", "shared");
+
+  private final NodeName me;
+  private final MetricStore history;
+  private final Function<NodeName, List<Map<String, Object>>> rows;
+  private final MetricPeers peers;
+  private final InstantSource clock;
+
+  /**
+   * @param rows a node's part of {@code /cluster/resources}
+   */
+  public MetricExport(
+      NodeName me,
+      MetricStore history,
+      Function<NodeName, List<Map<String, Object>>> rows,
+      MetricPeers peers,
+      InstantSource clock) {
+    this.me = me;
+    this.history = history;
+    this.rows = rows;
+    this.peers = peers;
+    this.clock = clock;
+  }
+
+  /**
+   * Which data points are wanted.
+   *
+   * @param history those of the last hour instead of the current ones
+   * @param nodes only those of these nodes; empty for all
+   * @param start only later ones, in seconds since 1970
+   */
+  public record Query(boolean history, boolean localOnly, Set<String> nodes, long start) {}
+
+  /** The data points; those of a node that does not answer are missing. */
+  public List<Object> points(Query query) throws IOException {
+    Set<String> named = query.nodes();
+    List<NodeName> asked =
+        Stream.concat(Stream.of(me), query.localOnly() ? Stream.of() : peers.members().stream())
+            .filter(node -> named.isEmpty() || named.contains(node.value()))
+            .toList();
+    long start = query.start();
+    List<Object> points = new ArrayList<>();
+    if (!query.history()) {
+      long now = clock.instant().getEpochSecond();
+      if (now > start) {
+        asked.forEach(
+            node -> rows.apply(node).forEach(row -> add(points, id(row), now, row, COUNTERS)));
+      }
+      return points;
+    }
+    List<CompletableFuture<Collection<?>>> remote =
+        asked.stream().filter(node -> !node.equals(me)).map(node -> ask(node, start)).toList();
+    if (asked.contains(me)) {
+      history
+          .lastHour(me)
+          .forEach(
+              (id, hour) ->
+                  hour.forEach(
+                      row -> {
+                        long time = ((Number) row.getOrDefault("time", 0L)).longValue();
+                        if (time > start) {
+                          add(points, id, time, row, Set.of());
+                        }
+                      }));
+    }
+    remote.forEach(answer -> points.addAll(answer.join()));
+    return points;
+  }
+
+  private static String id(Map<String, Object> row) {
+    return String.valueOf(row.get("id"));
+  }
+
+  private static void add(
+      List<Object> points, String id, long time, Map<String, Object> row, Set<String> counters) {
+    row.forEach(
+        (name, value) -> {
+          if (value instanceof Number && !name.equals("time") && !NOT_METRICS.contains(name)) {
+            points.add(
+                Map.of(
+                    "id",
+                    id,
+                    "metric",
+                    name,
+                    "timestamp",
+                    time,
+                    "type",
+                    counters.contains(name) ? "counter" : "gauge",
+                    "value",
+                    value));
+          }
+        });
+  }
+
+  /** Each node has the history of what ran there. */
+  private CompletableFuture<Collection<?>> ask(NodeName node, long start) {
+
+    return CompletableFuture.<Collection<?>>supplyAsync(
+            () -> peers.lastHour(node, start),
+            task -> Thread.ofVirtual().name("figures of " + node).start(task))
+        .completeOnTimeout(List.of(), PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(away -> List.of());
+  }
+}

@@ -1,0 +1,64 @@
+package org.quorate.metrics.rrd;
+
+import java.util.Arrays;
+import java.util.List;
+
+/** The mean and the highest value of each figure in a stretch of time; NaN when it is unknown. */
+public final class Row {
+  private final long time;
+  private final float[] means;
+  private final float[] peaks;
+
+  /**
+   * A row.
+   *
+   * @param time its start, in seconds since 1970
+   */
+  public Row(long time, float[] means, float[] peaks) {
+    this.time = time;
+    this.means = means.clone();
+    this.peaks = peaks.clone();
+  }
+
+  public long time() {
+    return time;
+  }
+
+  public float mean(int figure) {
+    return means[figure];
+  }
+
+  public float peak(int figure) {
+    return peaks[figure];
+  }
+
+  /** One row of several shorter ones: the mean of the known means, the highest of the peaks. */
+  public static Row of(long time, int figures, List<Row> shorter) {
+    float[] means = new float[figures];
+    float[] peaks = new float[figures];
+    for (int i = 0; i < figures; i++) {
+      double sum = 0;
+      int known = 0;
+      float peak = Float.NaN;
+      for (Row row : shorter) {
+        if (!Float.isNaN(row.means[i])) {
+          sum += row.means[i];
+          known++;
+        }
+        peak = higher(peak, row.peaks[i]);
+      }
+      means[i] = known == 0 ? Float.NaN : (float) (sum / known);
+      peaks[i] = peak;
+    }
+    return new Row(time, means, peaks);
+  }
+
+  private static float higher(float one, float other) {
+    return Float.isNaN(one) ? other : Float.isNaN(other) ? one : Math.max(one, other);
+  }
+
+  @Override
+  public String toString() {
+    return time + " " + Arrays.toString(means) + " " + Arrays.toString(peaks);
+  }
+}

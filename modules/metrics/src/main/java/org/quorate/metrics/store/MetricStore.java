@@ -1,0 +1,224 @@
+package org.quorate.metrics.store;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.quorate.metrics.rrd.Kind;
+import org.quorate.metrics.rrd.Row;
+import org.quorate.metrics.rrd.Timeframe;
+import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The history of this node's figures, those of its guests and of its storages. */
+public final class MetricStore implements AutoCloseable {
+  /** A crash loses so much; written every minute, hundreds of guests would wear out a disk. */
+  private static final Duration PERIOD = Duration.ofMinutes(5);
+
+  /** Nobody asks for the figures of what has shown none for so long. */
+  private static final Duration KEPT_SILENT = Duration.ofDays(366);
+
+  /** A guest that is gone may be restored. */
+  private static final Duration KEPT_GONE = Duration.ofDays(7);
+
+  private static final String GUEST = "qemu-";
+  private static final String STORAGE = "storage-";
+  private static final Logger LOG = LoggerFactory.getLogger(MetricStore.class);
+
+  /** The guests of the whole cluster. */
+  public interface Living {
+    /**
+     * Looks for them.
+     *
+     * @throws IOException when nobody knows
+     */
+    Set<VmId> guests() throws IOException;
+  }
+
+  private final Path directory;
+  private final Living living;
+  private final InstantSource clock;
+  private final Map<String, Series> all = new ConcurrentHashMap<>();
+  private final Thread writer;
+
+  private MetricStore(Path directory, Living living, InstantSource clock) {
+    this.directory = directory;
+    this.living = living;
+    this.clock = clock;
+    writer = Thread.ofPlatform().daemon().name("figures").unstarted(this::keepWriting);
+  }
+
+  /**
+   * Goes on with what is in a directory, which need not be there.
+   *
+   * @param directory /var/lib/quorate/rrd
+   */
+  public static MetricStore open(Path directory, Living living, InstantSource clock) {
+    MetricStore history = new MetricStore(directory, living, clock);
+    history.writer.start();
+    return history;
+  }
+
+  /** Takes a sample of the node, as {@link Kind#NODE} names its figures. */
+  public void node(Map<String, ?> sample) {
+    of(Kind.NODE, "node").add(clock.millis(), sample);
+  }
+
+  /** Takes a sample of a running guest. */
+  public void guest(VmId vmid, Map<String, ?> sample) {
+    of(Kind.GUEST, guestFile(vmid)).add(clock.millis(), sample);
+  }
+
+  /** Takes a sample of a storage that answers. */
+  public void storage(StorageId storage, Map<String, ?> sample) {
+    of(Kind.STORAGE, storageFile(storage)).add(clock.millis(), sample);
+  }
+
+  /** The node's rows for {@code rrddata}. */
+  public List<Map<String, Object>> ofNode(Timeframe frame, boolean peaks) throws IOException {
+    return rows(Kind.NODE, "node", frame, peaks);
+  }
+
+  public List<Map<String, Object>> ofGuest(VmId vmid, Timeframe frame, boolean peaks)
+      throws IOException {
+    return rows(Kind.GUEST, guestFile(vmid), frame, peaks);
+  }
+
+  public List<Map<String, Object>> ofStorage(StorageId storage, Timeframe frame, boolean peaks)
+      throws IOException {
+    return rows(Kind.STORAGE, storageFile(storage), frame, peaks);
+  }
+
+  /** The last hour of whatever had a reading here, as {@code /cluster/resources} calls it. */
+  public Map<String, List<Map<String, Object>>> lastHour(NodeName node) throws IOException {
+    Map<String, List<Map<String, Object>>> hours = new TreeMap<>();
+    for (String name : all.keySet()) {
+      if (name.startsWith(GUEST)) {
+        hours.put(
+            "qemu/" + name.substring(GUEST.length()),
+            rows(Kind.GUEST, name, Timeframe.HOUR, false));
+      } else if (name.startsWith(STORAGE)) {
+        hours.put(
+            "storage/" + node + "/" + name.substring(STORAGE.length()),
+            rows(Kind.STORAGE, name, Timeframe.HOUR, false));
+      } else {
+        hours.put("node/" + node, rows(Kind.NODE, name, Timeframe.HOUR, false));
+      }
+    }
+    return hours;
+  }
+
+  private static String guestFile(VmId vmid) {
+    return GUEST + vmid;
+  }
+
+  private static String storageFile(StorageId storage) {
+    return STORAGE + storage;
+  }
+
+  private Series of(Kind kind, String name) {
+    return all.computeIfAbsent(name, one -> new Series(directory.resolve(one), kind));
+  }
+
+  /** One row for each step of the time frame; what is unknown has no key. */
+  private List<Map<String, Object>> rows(Kind kind, String name, Timeframe frame, boolean peaks)
+      throws IOException {
+    Series kept = all.getOrDefault(name, new Series(directory.resolve(name), kind));
+    write(kept::write);
+    int step = frame.archive().seconds();
+    long last = frame.archive().start(clock.instant().getEpochSecond());
+    long first = last - (frame.rows() - 1L) * step;
+    Map<Long, Row> known = kept.rows(frame, first);
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (long time = first; time <= last; time += step) {
+      Map<String, Object> row = new LinkedHashMap<>();
+      row.put("time", time);
+      Row figures = known.get(time);
+      for (int i = 0; figures != null && i < kind.figures().size(); i++) {
+        float value = peaks ? figures.peak(i) : figures.mean(i);
+        if (Float.isFinite(value)) {
+          row.put(kind.figures().get(i), number(value));
+        }
+      }
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  /** Bytes are told whole. */
+  private static Number number(float value) {
+    boolean whole = value == Math.rint(value) || Math.abs(value) >= 1 << 20;
+    return whole ? (Number) (long) value : (Number) value;
+  }
+
+  private void keepWriting() {
+    try {
+      while (true) {
+        Thread.sleep(PERIOD);
+        all.values().forEach(kept -> write(kept::write));
+        clean();
+      }
+    } catch (InterruptedException closed) {
+      // close() writes the rest.
+    }
+  }
+
+  private void clean() {
+    try {
+      removeOld();
+    } catch (IOException later) {
+      LOG.debug("old figures stay: {}", later.getMessage());
+    }
+  }
+
+  /** Removes the files of guests that are gone, and of whatever has shown nothing for a year. */
+  void removeOld() throws IOException {
+    Set<String> guests =
+        living.guests().stream().map(MetricStore::guestFile).collect(Collectors.toSet());
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        String name = String.valueOf(file.getFileName());
+        Duration silent =
+            Duration.between(Files.getLastModifiedTime(file).toInstant(), clock.instant());
+        boolean gone = name.startsWith(GUEST) && !guests.contains(name);
+        if (silent.compareTo(gone ? KEPT_GONE : KEPT_SILENT) > 0) {
+          all.remove(name);
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
+  /** Writes one object's rows. */
+  private interface Writing {
+    void run() throws IOException;
+  }
+
+  private void write(Writing one) {
+    try {
+      Files.createDirectories(directory);
+      one.run();
+    } catch (IOException full) {
+      LOG.info("figures wait to be written: {}", full.getMessage());
+    }
+  }
+
+  @Override
+  public void close() {
+    writer.interrupt();
+    all.values().forEach(kept -> write(kept::end));
+  }
+}

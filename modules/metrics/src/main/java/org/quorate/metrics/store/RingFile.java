@@ -1,0 +1,199 @@
+package org.quorate.metrics.store;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.zip.CRC32;
+import org.quorate.metrics.rrd.Archive;
+import org.quorate.metrics.rrd.Kind;
+import org.quorate.metrics.rrd.Row;
+
+/**
+ * The archives of one object in a file of fixed size.
+ *
+ * <pre>
+ * header   1024 bytes: "quorate-rrd 1\n", the figures' names with spaces between, "\n", zeros
+ * archives MINUTES, HALF_HOURS, QUARTER_DAYS, WEEKS, each with its rows in the order of their slots
+ * row      start in seconds (unsigned, 4 bytes), CRC-32 of the rest and the start (4 bytes),
+ *          means, peaks (float, 4 bytes each); big-endian
+ * </pre>
+ *
+ * A row that was never written, or written by half, is unknown; it takes no other with it.
+ */
+final class RingFile implements Closeable {
+  private static final int HEADER = 1024;
+  private static final String VERSION = "quorate-rrd 1\n";
+
+  private final FileChannel channel;
+  private final int figures;
+  private final int rowBytes;
+
+  private RingFile(FileChannel channel, int figures) {
+    this.channel = channel;
+    this.figures = figures;
+    this.rowBytes = 8 + 8 * figures;
+  }
+
+  /** A file that begins otherwise than this version writes it. */
+  static final class Unreadable extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    Unreadable(Path file) {
+      super(file + " has no history that this version reads");
+    }
+  }
+
+  /**
+   * Opens a file that is there.
+   *
+   * @throws Unreadable when it is damaged or of another version
+   * @throws java.nio.file.NoSuchFileException when there is none
+   */
+  static RingFile open(Path file, Kind kind) throws IOException {
+    FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    return checked(channel, file, kind);
+  }
+
+  /** Opens a file, which is made when there is none. */
+  static RingFile make(Path file, Kind kind) throws IOException {
+    FileChannel channel =
+        FileChannel.open(
+            file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    if (channel.size() == 0) {
+      write(channel, header(kind), 0);
+    }
+    return checked(channel, file, kind);
+  }
+
+  private static RingFile checked(FileChannel channel, Path file, Kind kind) throws IOException {
+    try {
+      ByteBuffer found = ByteBuffer.allocate(HEADER);
+      read(channel, found, 0);
+      if (!found.flip().equals(header(kind))) {
+        throw new Unreadable(file);
+      }
+      return new RingFile(channel, kind.figures().size());
+    } catch (IOException unreadable) {
+      channel.close();
+      throw unreadable;
+    }
+  }
+
+  private static ByteBuffer header(Kind kind) {
+    String text = VERSION + String.join(" ", kind.figures()) + "\n";
+    return ByteBuffer.allocate(HEADER).put(text.getBytes(StandardCharsets.US_ASCII)).rewind();
+  }
+
+  /** Writes minutes, and anew every longer row that they are part of. */
+  void add(Collection<Row> minutes) throws IOException {
+    TreeSet<Long> changed = new TreeSet<>();
+    for (Row minute : minutes) {
+      write(Archive.MINUTES, minute);
+      changed.add(minute.time());
+    }
+    Archive archive = Archive.MINUTES;
+    for (Optional<Archive> next = archive.coarser(); next.isPresent(); next = archive.coarser()) {
+      Archive longer = next.get();
+      TreeSet<Long> starts = new TreeSet<>();
+      changed.forEach(time -> starts.add(longer.start(time)));
+      for (long start : starts) {
+        int parts = longer.seconds() / archive.seconds();
+        write(longer, Row.of(start, figures, rows(archive, start, parts)));
+      }
+      changed = starts;
+      archive = longer;
+    }
+  }
+
+  /**
+   * The known rows of a stretch of time.
+   *
+   * @param start of the first one
+   * @param count at most as many as the archive has
+   */
+  List<Row> rows(Archive archive, long start, int count) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(count * rowBytes);
+    int first = archive.slot(start);
+    int untilEnd = Math.min(count, archive.rows() - first);
+    read(channel, bytes.limit(untilEnd * rowBytes), position(archive, first));
+    bytes.position(untilEnd * rowBytes).limit(count * rowBytes);
+    read(channel, bytes, position(archive, 0));
+    List<Row> rows = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      row(bytes.array(), i * rowBytes, start + (long) i * archive.seconds()).ifPresent(rows::add);
+    }
+    return rows;
+  }
+
+  private Optional<Row> row(byte[] bytes, int at, long time) {
+    ByteBuffer row = ByteBuffer.wrap(bytes, at, rowBytes);
+    if (row.getInt() != (int) time || row.getInt() != checksum(bytes, at)) {
+      return Optional.empty();
+    }
+    float[] means = new float[figures];
+    float[] peaks = new float[figures];
+    row.asFloatBuffer().get(means).get(peaks);
+    return Optional.of(new Row(time, means, peaks));
+  }
+
+  private void write(Archive archive, Row row) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(rowBytes).putInt((int) row.time()).putInt(0);
+    for (int i = 0; i < figures; i++) {
+      bytes.putFloat(row.mean(i));
+    }
+    for (int i = 0; i < figures; i++) {
+      bytes.putFloat(row.peak(i));
+    }
+    bytes.putInt(4, checksum(bytes.array(), 0)).rewind();
+    write(channel, bytes, position(archive, archive.slot(row.time())));
+  }
+
+  private int checksum(byte[] row, int at) {
+    CRC32 crc = new CRC32();
+    crc.update(row, at, 4);
+    crc.update(row, at + 8, rowBytes - 8);
+    return (int) crc.getValue();
+  }
+
+  private long position(Archive archive, int slot) {
+    long rows = slot;
+    for (Archive before : Archive.values()) {
+      rows += before.compareTo(archive) < 0 ? before.rows() : 0;
+    }
+    return HEADER + rows * rowBytes;
+  }
+
+  /** What lies behind the end of the file reads as zeros. */
+  private static void read(FileChannel channel, ByteBuffer into, long position) throws IOException {
+    long at = position;
+    while (into.hasRemaining()) {
+      int count = channel.read(into, at);
+      if (count < 0) {
+        into.position(into.limit());
+      }
+      at += count;
+    }
+  }
+
+  private static void write(FileChannel channel, ByteBuffer bytes, long position)
+      throws IOException {
+    long at = position;
+    while (bytes.hasRemaining()) {
+      at += channel.write(bytes, at);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

@@ -1,0 +1,120 @@
+package org.quorate.metrics.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.quorate.metrics.rrd.Archive;
+import org.quorate.metrics.rrd.Kind;
+import org.quorate.metrics.rrd.Minute;
+import org.quorate.metrics.rrd.Row;
+import org.quorate.metrics.rrd.Timeframe;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One object's history: its file, and the minutes that are not in it yet. Who brings a sample never
+ * waits for a disk.
+ */
+final class Series {
+  /** While the disk takes nothing, the newest minutes of an hour wait. */
+  private static final int MAX_UNWRITTEN = 60;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Series.class);
+
+  private final Path file;
+  private final Kind kind;
+
+  /** Held while the file is read or written. */
+  private final ReentrantLock disk = new ReentrantLock();
+
+  /** Guards the two below. */
+  private final Object memory = new Object();
+
+  private final Minute minute;
+
+  /** By their start; each goes when it is in the file. */
+  private final TreeMap<Long, Row> unwritten = new TreeMap<>();
+
+  Series(Path file, Kind kind) {
+    this.file = file;
+    this.kind = kind;
+    minute = new Minute(kind);
+  }
+
+  void add(long now, Map<String, ?> sample) {
+    synchronized (memory) {
+      minute.add(now, sample).ifPresent(row -> unwritten.put(row.time(), row));
+      while (unwritten.size() > MAX_UNWRITTEN) {
+        unwritten.pollFirstEntry();
+      }
+    }
+  }
+
+  /** Writes everything: no sample follows. */
+  void end() throws IOException {
+    synchronized (memory) {
+      minute.row().ifPresent(row -> unwritten.put(row.time(), row));
+    }
+    write();
+  }
+
+  /** Writes the complete minutes. */
+  void write() throws IOException {
+    disk.lock();
+    try {
+      List<Row> rows;
+      synchronized (memory) {
+        rows = List.copyOf(unwritten.values());
+      }
+      if (rows.isEmpty()) {
+        return;
+      }
+      try (RingFile ring = opened()) {
+        ring.add(rows);
+      }
+      synchronized (memory) {
+        rows.forEach(row -> unwritten.remove(row.time(), row));
+      }
+    } finally {
+      disk.unlock();
+    }
+  }
+
+  /** A file that cannot be read is kept beside the new one. */
+  private RingFile opened() throws IOException {
+    try {
+      return RingFile.make(file, kind);
+    } catch (RingFile.Unreadable other) {
+      Path aside = file.resolveSibling(file.getFileName() + ".unreadable");
+      Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
+      LOG.warn("{}: it is now {}, and a new one begins", other.getMessage(), aside);
+      return RingFile.make(file, kind);
+    }
+  }
+
+  /** The known rows up to now, by their start. */
+  Map<Long, Row> rows(Timeframe frame, long start) throws IOException {
+    Map<Long, Row> rows = new TreeMap<>();
+    disk.lock();
+    try (RingFile ring = RingFile.open(file, kind)) {
+      ring.rows(frame.archive(), start, frame.rows()).forEach(row -> rows.put(row.time(), row));
+    } catch (NoSuchFileException | RingFile.Unreadable none) {
+      // Nothing was written yet.
+    } finally {
+      disk.unlock();
+    }
+    if (frame.archive() == Archive.MINUTES) {
+      synchronized (memory) {
+        rows.putAll(unwritten);
+        minute.row().ifPresent(row -> rows.put(row.time(), row));
+      }
+    }
+    return rows;
+  }
+}

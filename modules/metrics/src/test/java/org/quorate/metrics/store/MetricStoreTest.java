@@ -1,0 +1,178 @@
+package org.quorate.metrics.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.metrics.rrd.Archive;
+import org.quorate.metrics.rrd.Kind;
+import org.quorate.metrics.rrd.Timeframe;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.testing.Seeds;
+
+/** Samples go in, rows for charts come out, through restarts and damaged files. */
+class MetricStoreTest {
+  private static final StorageId LOCAL = new StorageId("local");
+
+  /** A Thursday's midnight: all archives begin a row. */
+  private static final long START = 604_800L * 3000;
+
+  @TempDir private Path directory;
+  private final AtomicLong now = new AtomicLong(START);
+  private final InstantSource clock = () -> Instant.ofEpochSecond(now.get());
+
+  private MetricStore open() {
+    return MetricStore.open(directory.resolve("rrd"), Set::of, clock);
+  }
+
+  /** A sample every 30 s. */
+  private void fill(MetricStore history, long seconds, long used) {
+    for (long end = now.get() + seconds; now.get() < end; now.addAndGet(30)) {
+      history.storage(LOCAL, Map.of("total", 1000, "used", used));
+    }
+  }
+
+  private static Map<String, Object> last(List<Map<String, Object>> rows, int before) {
+    return rows.get(rows.size() - 1 - before);
+  }
+
+  @Test
+  void anHourHasARowForEachMinuteAndUnknownOnesHaveOnlyTheirTime() throws IOException {
+    try (MetricStore history = open()) {
+      fill(history, 180, 250);
+      var rows = history.ofStorage(LOCAL, Timeframe.HOUR, false);
+      assertThat(rows).hasSize(60);
+      assertThat(rows.getFirst()).isEqualTo(Map.of("time", START + 180 - 59 * 60));
+      assertThat(last(rows, 1))
+          .isEqualTo(Map.of("time", START + 120, "total", 1000L, "used", 250L));
+      assertThat(last(rows, 0)).isEqualTo(Map.of("time", START + 180));
+      assertThat(history.ofGuest(new VmId(100), Timeframe.DAY, true))
+          .hasSize(1440)
+          .allMatch(row -> row.size() == 1);
+    }
+  }
+
+  @Test
+  void longerArchivesHaveTheMeanAndThePeakAcrossARestart() throws IOException {
+    try (MetricStore history = open()) {
+      fill(history, 900, 100);
+    }
+    try (MetricStore history = open()) {
+      fill(history, 900, 300);
+      now.addAndGet(60);
+      fill(history, 60, 0);
+      assertThat(last(history.ofStorage(LOCAL, Timeframe.WEEK, false), 1))
+          .containsEntry("used", 200L);
+      assertThat(last(history.ofStorage(LOCAL, Timeframe.MONTH, true), 1))
+          .containsEntry("used", 300L);
+      assertThat(last(history.ofStorage(LOCAL, Timeframe.YEAR, true), 0))
+          .containsEntry("used", 300L);
+      assertThat(last(history.ofStorage(LOCAL, Timeframe.DECADE, true), 0))
+          .containsEntry("used", 300L);
+    }
+  }
+
+  @Test
+  void aFileNeverGrowsPastItsSize() throws IOException {
+    try (MetricStore history = open()) {
+      for (int day = 0; day < 40; day++) {
+        fill(history, 3600, day);
+        now.addAndGet(23 * 3600);
+      }
+    }
+    int rows = 0;
+    for (Archive archive : Archive.values()) {
+      rows += archive.rows();
+    }
+    assertThat(Files.size(directory.resolve("rrd/storage-local")))
+        .isLessThanOrEqualTo(1024L + rows * 24L);
+  }
+
+  @Test
+  void aDamagedRowIsUnknownAndADamagedFileIsPutAside() throws IOException {
+    Path file = directory.resolve("rrd/storage-local");
+    try (MetricStore history = open()) {
+      fill(history, 300, 7);
+    }
+    byte[] bytes = Files.readAllBytes(file);
+    int minute = Archive.MINUTES.slot(START + 60);
+    bytes[1024 + minute * 24 + 20] ^= 1;
+    Files.write(file, bytes);
+    try (MetricStore history = open()) {
+      assertThat(history.ofStorage(LOCAL, Timeframe.HOUR, false))
+          .filteredOn(row -> row.containsKey("used"))
+          .extracting(row -> row.get("time"))
+          .containsExactly(START, START + 120, START + 180, START + 240);
+    }
+    Files.writeString(file, "not a history");
+    try (MetricStore history = open()) {
+      fill(history, 120, 8);
+      assertThat(last(history.ofStorage(LOCAL, Timeframe.HOUR, false), 1))
+          .containsEntry("used", 8L);
+    }
+    assertThat(directory.resolve("rrd/storage-local.unreadable")).hasContent("not a history");
+  }
+
+  @Test
+  void filesOfGoneGuestsAndOfSilentOnesAreRemoved() throws IOException {
+    now.set(Instant.now().getEpochSecond());
+    Path files = directory.resolve("rrd");
+    MetricStore.Living living = () -> Set.of(new VmId(101));
+    try (MetricStore history = MetricStore.open(files, living, clock)) {
+      List.of(100, 101).forEach(id -> history.guest(new VmId(id), Map.of("cpu", 1)));
+    }
+    try (MetricStore history = MetricStore.open(files, living, clock)) {
+      history.removeOld();
+      assertThat(files.resolve("qemu-100")).exists();
+      now.addAndGet(8 * 86_400);
+      history.removeOld();
+      assertThat(files.resolve("qemu-100")).doesNotExist();
+      assertThat(files.resolve("qemu-101")).exists();
+      now.addAndGet(366 * 86_400);
+      history.removeOld();
+      assertThat(files).isEmptyDirectory();
+    }
+  }
+
+  /** Files that were written by half or overwritten: an answer or one reason, and no defect. */
+  @Test
+  void anyBytesAreRead() throws IOException {
+    Path file = directory.resolve("storage-local");
+    try (RingFile made = RingFile.make(file, Kind.STORAGE)) {
+      made.add(List.of());
+    }
+    byte[] header = Files.readAllBytes(file);
+    Random random = new Random(Seeds.ofRun());
+    for (int i = 0; i < 40; i++) {
+      byte[] bytes = new byte[random.nextInt(60_000)];
+      random.nextBytes(bytes);
+      System.arraycopy(header, 0, bytes, 0, Math.min(bytes.length, header.length));
+      if (random.nextInt(4) == 0 && bytes.length > 0) {
+        bytes[random.nextInt(Math.min(bytes.length, 40))]++;
+      }
+      Files.write(file, bytes);
+      for (Archive archive : Archive.values()) {
+        try (RingFile ring = RingFile.open(file, Kind.STORAGE)) {
+          assertThat(ring.rows(archive, START, archive.rows()))
+              .as(Seeds.replay(getClass()))
+              .isEmpty();
+        } catch (RingFile.Unreadable refused) {
+          assertThat(refused)
+              .as(Seeds.replay(getClass()))
+              .hasMessageContaining("no history that this version reads");
+        }
+      }
+    }
+  }
+}
