@@ -147,6 +147,7 @@ import org.quorate.api.services.Systemctl;
 import org.quorate.api.storage.ImportMethods;
 import org.quorate.api.storage.StorageFile;
 import org.quorate.api.storage.StorageMethods;
+import org.quorate.api.tasks.OperationMethods;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.ceph.MonitorUpkeep;
 import org.quorate.ceph.Place;
@@ -301,6 +302,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new BatchMethods(this::table));
     methods.add(new OptionMethods(tree, fileLocks::hold));
     methods.add(new TaskMethods(tasks));
+    methods.add(new OperationMethods(journal, scheduler, tasks));
     methods.add(storageMethods);
     methods.add(
         new RrdMethods(
@@ -512,17 +514,17 @@ public final class ApiDaemon implements AutoCloseable {
     syncJobs.watch(scheduler, tasks);
     ArmingTimer.watch(scheduler, crmCommands, () -> isFirst(cluster, settings.node()));
     new BackupJobs(jobs, backups, guests, settings.node(), clock).watch(scheduler, tasks);
+    new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
+        .watch(scheduler, guests);
+    SharedMemory.watch(scheduler, guests.machines(), nodeConfig);
+    new GuestNetwork(line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
+        .watch(scheduler, guests.cables());
+    new PausedGuests(
+            line -> clusterLog(clusterFs, SYSLOG_ERROR, line),
+            line -> clusterLog(clusterFs, SYSLOG_INFO, line))
+        .watch(scheduler, guests.standstills(), publisher::wake);
     watching =
         List.of(
-            new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
-                .watch(guests),
-            SharedMemory.watch(guests.machines(), nodeConfig),
-            new GuestNetwork(line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
-                .watch(guests.cables()),
-            new PausedGuests(
-                    line -> clusterLog(clusterFs, SYSLOG_ERROR, line),
-                    line -> clusterLog(clusterFs, SYSLOG_INFO, line))
-                .watch(guests.standstills(), publisher::wake),
             replicationJobs.watch(),
             WitnessWatch.start(settings.etcPve(), settings.node(), clusterFs),
             metrics.start(),

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.quorate.guest.runtime.NicReconnect;
 import org.quorate.model.Progress;
+import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,13 +26,8 @@ final class GuestNetwork implements Progress {
     this.clusterLog = clusterLog;
   }
 
-  /** Watches until the thread is interrupted. */
-  Thread watch(NicReconnect cables) {
-    return Thread.ofPlatform().daemon().name("guest-network").start(() -> run(cables));
-  }
-
-  private void run(NicReconnect cables) {
-    Polling.every(PERIOD, "cannot check the guests' network", () -> cables.poll(this));
+  void watch(Scheduler scheduler, NicReconnect cables) {
+    scheduler.after("guest-network", PERIOD, PERIOD, () -> cables.poll(this));
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,15 +37,11 @@ final class MisplacedGuests {
     this.clusterLog = clusterLog;
   }
 
-  /** Looks until the thread is interrupted. */
-  Thread watch(Guests guests) {
-    return Thread.ofPlatform().daemon().name("misplaced").start(() -> run(guests));
-  }
-
-  private void run(Guests guests) {
-    Polling.every(
+  void watch(Scheduler scheduler, Guests guests) {
+    scheduler.after(
+        "misplaced-guests",
         LOOK_EVERY,
-        "misplaced guests cannot be looked for",
+        LOOK_EVERY,
         () -> look(guests.misplaced(), System.nanoTime()));
   }
 

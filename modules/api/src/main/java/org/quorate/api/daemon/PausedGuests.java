@@ -1,11 +1,11 @@
 package org.quorate.api.daemon;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.quorate.guest.monitor.PauseState;
 import org.quorate.guest.monitor.PauseTracker;
 import org.quorate.model.VmId;
+import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,33 +27,16 @@ final class PausedGuests implements PauseTracker.Listener {
     this.notices = notices;
   }
 
-  /**
-   * Polls until the thread is interrupted.
-   *
-   * @param changed publishes this node's state
-   */
-  Thread watch(PauseTracker standstills, Runnable changed) {
-    return Thread.ofPlatform()
-        .daemon()
-        .name("paused-guests")
-        .start(() -> run(standstills, changed));
-  }
-
-  private void run(PauseTracker standstills, Runnable changed) {
-    try {
-      while (true) {
-        try {
-          if (standstills.poll(this)) {
+  /** * @param changed publishes this node's state */
+  void watch(Scheduler scheduler, PauseTracker pauses, Runnable changed) {
+    scheduler.every(
+        "paused-guests",
+        PERIOD,
+        () -> {
+          if (pauses.poll(this)) {
             changed.run();
           }
-        } catch (IOException | RuntimeException again) {
-          LOG.debug("cannot check for paused guests", again);
-        }
-        Thread.sleep(PERIOD);
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    }
+        });
   }
 
   @Override

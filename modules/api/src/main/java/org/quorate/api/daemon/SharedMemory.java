@@ -8,6 +8,7 @@ import org.quorate.guest.monitor.MachineControl;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.operations.schedule.Scheduler;
 
 /** Looks whether this node is short of memory that its guests could lend. */
 final class SharedMemory {
@@ -17,21 +18,10 @@ final class SharedMemory {
 
   private SharedMemory() {}
 
-  /**
-   * Looks until the thread is interrupted.
-   *
-   * @param nodeConfig the node's options in /etc/pve
-   */
-  static Thread watch(MachineControl machines, Path nodeConfig) {
-    return Thread.ofVirtual()
-        .name("memory")
-        .start(
-            () -> {
-              Polling.every(
-                  LOOK_EVERY,
-                  "the guests' memory cannot be divided",
-                  () -> machines.divideMemory(target(nodeConfig)));
-            });
+  /** * @param nodeConfig the node's options in /etc/pve */
+  static void watch(Scheduler scheduler, MachineControl machines, Path nodeConfig) {
+    scheduler.after(
+        "auto-ballooning", LOOK_EVERY, LOOK_EVERY, () -> machines.divideMemory(target(nodeConfig)));
   }
 
   /** Percent of the node's memory that are to be in use. */

@@ -24,6 +24,7 @@ public final class Quorate implements Program {
             "quorate cluster shutdown",
             "quorate migratable 100",
             "quorate cpu-baseline",
+            "quorate operations",
             "quorate fence list",
             "quorate api coverage");
     program.addSubcommand("history", HistoryCommand.spec(session));
@@ -49,6 +50,14 @@ public final class Quorate implements Program {
         ApiCommand.of("cpu-baseline", Verb.GET, "/nodes/{node}/quorate/cpu-baseline")
             .show(CpuBaselineText::show)
             .example("quorate cpu-baseline"));
+    Commands.add(
+        program,
+        session,
+        arguments,
+        ApiCommand.of("operations", Verb.GET, "/nodes/{node}/quorate/operations")
+            .show(OperationsText::show)
+            .example("quorate operations")
+            .example("quorate operations --output-format json"));
     program.addSubcommand("fence", FenceCommands.spec(session));
     program.addSubcommand("api", ApiCommands.spec(session));
     program.addSubcommand("completion", CompletionCommand.spec(session));

@@ -14,8 +14,8 @@ final class Claims {
   private static final int LOCKS = 64;
 
   /** A change of a record's file. */
-  interface Change {
-    void run() throws IOException;
+  interface Change<E extends Exception> {
+    void run() throws E;
   }
 
   /** By record ID; an entry exists from {@link #claim} to {@link #release}. */
@@ -48,7 +48,7 @@ final class Claims {
     return claims.getOrDefault(id, State.WAITING);
   }
 
-  void change(String id, Change change) throws IOException {
+  <E extends Exception> void change(String id, Change<E> change) throws E {
     synchronized (lock(id)) {
       if (claims.containsKey(id)) {
         changed.add(id);
@@ -58,7 +58,7 @@ final class Claims {
   }
 
   /** Applies a change only if no other was made since the record was claimed. */
-  void changeIfUnchanged(String id, Change change) throws IOException {
+  void changeIfUnchanged(String id, Change<IOException> change) throws IOException {
     synchronized (lock(id)) {
       if (!changed.contains(id)) {
         change.run();

@@ -12,6 +12,8 @@ import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.operations.journal.PendingOperation.State;
 import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The records of a node's long operations. An operation writes its record before its first change
@@ -21,6 +23,8 @@ import org.quorate.operations.schedule.Scheduler;
  * <p>Every write is on disk when it returns, even if the thread is interrupted.
  */
 public final class Journal implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
+
   /** How often the recovery loop checks for records that are due. */
   private static final Duration TICK = Duration.ofSeconds(1);
 
@@ -91,7 +95,7 @@ public final class Journal implements AutoCloseable {
         operation,
         () -> {
           claims.release(id);
-          loop.wake();
+          loop.recoverSoon(id);
         });
   }
 
@@ -103,15 +107,48 @@ public final class Journal implements AutoCloseable {
 
   /**
    * Creates or replaces a record. Without {@link #begin}, the recovery can be called at any time
-   * and must itself detect, usually by a lock, that the operation is still running.
+   * and must itself detect, usually by a lock, that the operation is still running. The first
+   * attempt follows after the kind's retry interval.
    */
   public void write(Operation operation) throws IOException {
+    loop.postpone(operation.id());
     claims.change(operation.id(), () -> files.write(operation));
+  }
+
+  /**
+   * Has an operation recovered whose state is kept elsewhere, such as in a guest's configuration.
+   * Nothing is written, because the next daemon detects it again. If the operation left a record,
+   * the recovery gets that one, which names the task.
+   */
+  public void detected(Operation operation) {
+    claims.change(operation.id(), () -> files.hold(operation));
+    loop.recoverSoon(operation.id());
+  }
+
+  /**
+   * Records, until the result is closed, an operation whose state is kept elsewhere. The record
+   * only names the task and keeps the recovery away, so the operation also runs without one: it may
+   * be what frees space on a full disk. An earlier record that awaits recovery stays.
+   */
+  public TrackedOperation track(Operation operation) {
+    try {
+      RunningOperation running = begin(operation);
+      return () -> {
+        try (running) {
+          running.finish();
+        } catch (IOException failure) {
+          LOG.warn("cannot remove the record of {}: {}", operation.id(), failure.getMessage());
+        }
+      };
+    } catch (IOException | Refused failure) {
+      LOG.warn("{} runs without a journal record: {}", operation.id(), failure.getMessage());
+      return () -> {};
+    }
   }
 
   /** Removes a record if it exists. */
   public void remove(OperationKind kind, String subject) throws IOException {
-    claims.change(kind.of(subject).id(), () -> files.remove(kind, subject));
+    claims.change(kind.id(subject), () -> files.remove(kind, subject));
   }
 
   public Optional<Operation> find(OperationKind kind, String subject) throws IOException {
@@ -127,9 +164,8 @@ public final class Journal implements AutoCloseable {
    * Replaces the marker file of an earlier release by a record. Call it before anything uses the
    * kind; an import that a crash interrupts is then simply repeated.
    */
-  public void importMarker(Path marker, Operation operation) throws IOException {
-    write(operation);
-    RecordFiles.delete(marker);
+  public void importMarker(Path marker, Operation operation) {
+    claims.change(operation.id(), () -> files.importMarker(marker, operation));
   }
 
   /** Writes to the daemon's log and, if the operation's task was interrupted, to its log. */

@@ -74,6 +74,6 @@ public record Operation(
 
   /** {@code kind/subject} */
   public String id() {
-    return kind.name() + "/" + subject;
+    return kind.id(subject);
   }
 }

@@ -44,6 +44,10 @@ public record OperationKind(
     return new OperationKind(name, lifetime, phases, interval);
   }
 
+  String id(String subject) {
+    return name + "/" + subject;
+  }
+
   /** A record in the first phase that belongs to the current task. It is not written yet. */
   public Operation of(String subject) {
     return new Operation(this, subject, CurrentTask.upid(), phases.getFirst(), List.of(), Map.of());

@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.Upid;
 import org.quorate.model.io.DurableFile;
@@ -25,7 +25,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Stores each record as JSON in a file named {@code KIND.SUBJECT.json}. */
+/**
+ * Stores each record as JSON in a file named {@code KIND.SUBJECT.json}. A record that the next
+ * daemon can derive from other files is only held in memory.
+ */
 final class RecordFiles {
   private static final Logger LOG = LoggerFactory.getLogger(RecordFiles.class);
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -36,6 +39,12 @@ final class RecordFiles {
 
   /** The invalid files that were logged already. */
   private final Set<Path> reported = ConcurrentHashMap.newKeySet();
+
+  /** The records without a file, by ID; dropped when the record is written or removed. */
+  private final Map<String, Operation> held = new ConcurrentHashMap<>();
+
+  /** The marker files of an earlier release that are not deleted yet, by record ID. */
+  private final Map<String, Path> markers = new ConcurrentHashMap<>();
 
   RecordFiles(Path persistent, Path untilReboot) {
     this.persistent = persistent;
@@ -71,14 +80,47 @@ final class RecordFiles {
             DurableFile.sync(directory.resolve(".."));
           }
         });
+    held.remove(operation.id());
+    deleteMarker(operation.id());
+  }
+
+  /** Adds a record in memory. A record with a file takes precedence. */
+  void hold(Operation operation) {
+    held.put(operation.id(), operation);
+  }
+
+  /**
+   * Replaces a marker file by a record. If that fails, as on a full disk, the record is held in
+   * memory and the marker stays until the record is next written or removed.
+   */
+  void importMarker(Path marker, Operation operation) {
+    hold(operation);
+    markers.put(operation.id(), marker);
+    try {
+      // A record with a file is the result of an earlier import, and may have advanced since.
+      write(read(operation.kind(), operation.subject()).orElse(operation));
+    } catch (IOException failure) {
+      LOG.warn("cannot convert {} to a journal record yet: {}", marker, failure.getMessage());
+    }
+  }
+
+  private void deleteMarker(String id) throws IOException {
+    Path marker = markers.get(id);
+    if (marker != null) {
+      delete(marker);
+      markers.remove(id);
+    }
   }
 
   void remove(OperationKind kind, String subject) throws IOException {
+    String id = kind.id(subject);
+    deleteMarker(id);
     delete(directory(kind).resolve(name(kind, subject)));
+    held.remove(id);
   }
 
   /** Deletes a file so that a power failure does not bring it back. */
-  static void delete(Path file) throws IOException {
+  private static void delete(Path file) throws IOException {
     if (Files.deleteIfExists(file)) {
       uninterruptibly(() -> DurableFile.sync(file.resolveSibling(".")));
     }
@@ -86,7 +128,15 @@ final class RecordFiles {
 
   /** Empty if there is no such record. An invalid file is logged, ignored and kept. */
   Optional<Operation> read(OperationKind kind, String subject) throws IOException {
+    Optional<Operation> inMemory = Optional.ofNullable(held.get(kind.id(subject)));
+    return readFile(kind, subject).or(() -> inMemory);
+  }
+
+  private Optional<Operation> readFile(OperationKind kind, String subject) throws IOException {
     Path file = directory(kind).resolve(name(kind, subject));
+    if (Files.notExists(file)) {
+      return Optional.empty();
+    }
     try {
       return Optional.of(parse(kind, subject, JSON.readTree(ReadLimit.DEFAULT.readBytes(file))));
     } catch (NoSuchFileException none) {
@@ -101,31 +151,37 @@ final class RecordFiles {
 
   private static Operation parse(OperationKind kind, String subject, JsonNode json) {
     Map<String, String> details = new TreeMap<>();
-    json.required("details").forEachEntry((key, value) -> details.put(key, value.stringValue()));
+    json.required("details").forEachEntry((key, value) -> details.put(key, value.asString()));
     return new Operation(
         kind,
         subject,
-        Optional.ofNullable(json.get("upid")).map(upid -> Upid.parse(upid.stringValue())),
-        json.required("phase").stringValue(),
-        json.required("allocated").valueStream().map(JsonNode::stringValue).toList(),
+        Optional.ofNullable(json.get("upid")).map(upid -> Upid.parse(upid.asString())),
+        json.required("phase").asString(),
+        json.required("allocated").valueStream().map(JsonNode::asString).toList(),
         details);
   }
 
   /** The records of a kind, sorted by subject. */
   List<Operation> list(OperationKind kind) throws IOException {
-    Path directory = directory(kind);
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    List<Operation> records = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, name(kind, "*"))) {
-      for (Path file : files) {
-        String name = String.valueOf(file.getFileName());
-        String subject = name.substring(kind.name().length() + 1, name.length() - SUFFIX.length());
-        read(kind, subject).ifPresent(records::add);
+    Set<String> subjects = new TreeSet<>();
+    for (Operation operation : held.values()) {
+      if (operation.kind().equals(kind)) {
+        subjects.add(operation.subject());
       }
     }
-    records.sort(Comparator.comparing(Operation::subject));
+    if (Files.isDirectory(directory(kind))) {
+      try (DirectoryStream<Path> files =
+          Files.newDirectoryStream(directory(kind), name(kind, "*"))) {
+        for (Path file : files) {
+          String name = String.valueOf(file.getFileName());
+          subjects.add(name.substring(kind.name().length() + 1, name.length() - SUFFIX.length()));
+        }
+      }
+    }
+    List<Operation> records = new ArrayList<>();
+    for (String subject : subjects) {
+      read(kind, subject).ifPresent(records::add);
+    }
     return records;
   }
 

@@ -68,7 +68,17 @@ final class RecoveryLoop {
     job = scheduled;
   }
 
-  void wake() {
+  /** Delays the first attempt for a record by its kind's retry interval. */
+  void postpone(String id) {
+    attempts.putIfAbsent(id, new Attempt(System.nanoTime(), Optional.empty()));
+  }
+
+  void recoverSoon(String id) {
+    attempts.remove(id);
+    wake();
+  }
+
+  private void wake() {
     Job scheduled = job;
     if (scheduled != null) {
       scheduled.wake();
@@ -139,8 +149,10 @@ final class RecoveryLoop {
     try {
       // The operation may have advanced or finished between the listing and the claim.
       Optional<Operation> current = files.read(listed.kind(), listed.subject());
-      if (current.isPresent()
-          && recovery.recover(current.get(), log(current.get())) == Outcome.RETRY) {
+      if (current.isEmpty()) {
+        return;
+      }
+      if (recovery.recover(current.get(), log(current.get())) == Outcome.RETRY) {
         attempts.put(id, new Attempt(System.nanoTime(), Optional.empty()));
         return;
       }
