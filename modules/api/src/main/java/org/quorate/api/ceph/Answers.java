@@ -1,7 +1,5 @@
 package org.quorate.api.ceph;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.Handler;
@@ -9,22 +7,15 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** What the methods of this package have in common. */
-final class Answers {
+public final class Answers {
   static final String NODE = "/nodes/{node}/ceph";
   static final Permission MAY_LOOK = Permission.anyOn("/", "Sys.Audit", "Datastore.Audit");
   static final Permission MAY_AUDIT = Permission.on("/", "Sys.Audit");
   static final Permission MAY_CHANGE = Permission.on("/", "Sys.Modify");
 
   private Answers() {}
-
-  /** As Ceph tells it. */
-  static Object plain(JsonNode node) {
-    return JsonMapper.shared().treeToValue(node, Object.class);
-  }
 
   static Method get(String path, String description, Handler handler) {
     return new Method(Verb.GET, path, description, Parameters.none(), MAY_LOOK, handler);
@@ -47,22 +38,5 @@ final class Answers {
         Parameters.none(),
         permission,
         call -> List.of(names).stream().map(name -> Map.of("name", name, "subdir", name)).toList());
-  }
-
-  /** Some of an object's fields, those that are there. */
-  static Map<String, Object> row(JsonNode from, String... keys) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    for (String key : keys) {
-      if (from.has(key)) {
-        row.put(key, plain(from.path(key)));
-      }
-    }
-    return row;
-  }
-
-  static List<JsonNode> all(JsonNode array) {
-    List<JsonNode> all = new ArrayList<>();
-    array.forEach(all::add);
-    return all;
   }
 }

@@ -2,14 +2,10 @@ package org.quorate.api.ceph;
 
 import static org.quorate.api.ceph.Answers.NODE;
 import static org.quorate.api.ceph.Answers.get;
-import static org.quorate.api.ceph.Answers.plain;
+import static org.quorate.ceph.status.CephJson.plain;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Page;
@@ -20,6 +16,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.disclosure.CephView;
 import org.quorate.ceph.ClusterLog;
 import org.quorate.ceph.Place;
+import org.quorate.ceph.status.ConfigValues;
 import org.quorate.model.config.CephConfig;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -83,41 +80,15 @@ final class CephConfigMethods {
     return plain(settings);
   }
 
-  /** Names are answered with hyphens, however they are written. */
-  private Object values(Call call) throws IOException {
-    Optional<CephConfig> file = place.shared().read();
-    List<JsonNode> kept = new ArrayList<>();
-    Map<String, Map<String, String>> found = new LinkedHashMap<>();
-    for (String wanted : call.string("config-keys").split("[;, ]+", -1)) {
-      String section = wanted.substring(0, wanted.indexOf(':'));
-      String key = wanted.substring(section.length() + 1);
-      Optional<String> value = file.flatMap(config -> config.get(section, key));
-      if (value.isEmpty()) {
-        if (kept.isEmpty()) {
-          kept.addAll(Answers.all(place.json("config", "dump")));
-        }
-        value =
-            kept.stream()
-                .filter(one -> hyphens(one.path("section").asString("")).equals(hyphens(section)))
-                .filter(one -> hyphens(one.path("name").asString("")).equals(hyphens(key)))
-                .map(one -> one.path("value").asString(""))
-                .findFirst();
-      }
-      value.ifPresent(
-          text ->
-              found
-                  .computeIfAbsent(hyphens(section), name -> new LinkedHashMap<>())
-                  .put(hyphens(key), CephView.value(call, key, text)));
-    }
-    return found;
-  }
-
-  private static String hyphens(String name) {
-    return name.replace('_', '-');
-  }
-
   private Object log(Call call) throws IOException {
     List<String> lines = new ClusterLog(place).lines();
     return Page.ofLines(lines, call.integer("start", 0), call.integer("limit", LINES));
+  }
+
+  private Object values(Call call) throws IOException {
+    return new ConfigValues(place)
+        .find(
+            List.of(call.string("config-keys").split("[;, ]+", -1)),
+            (key, value) -> CephView.value(call, key, value));
   }
 }

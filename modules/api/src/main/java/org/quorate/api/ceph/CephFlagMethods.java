@@ -4,8 +4,6 @@ import static org.quorate.api.ceph.Answers.MAY_CHANGE;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,33 +14,19 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ceph.OsdFlags;
 import org.quorate.ceph.Place;
 
 /** Flags: what Ceph is told to leave undone, such as while a node is worked on. */
 final class CephFlagMethods {
   private static final String PATH = "/cluster/ceph/flags";
 
-  /** Source: docs.ceph.com, "Health checks", OSDMAP_FLAGS. */
-  private static final Map<String, String> FLAGS = new LinkedHashMap<>();
+  private static final Map<String, String> FLAGS = OsdFlags.descriptions();
 
-  static {
-    FLAGS.put("nobackfill", "Backfilling of PGs is suspended.");
-    FLAGS.put("nodeep-scrub", "Deep scrubbing is disabled.");
-    FLAGS.put("nodown", "Reports of failed OSDs are ignored.");
-    FLAGS.put("noin", "OSDs that were taken out stay out when they start.");
-    FLAGS.put("noout", "OSDs that are down stay in: nothing is copied elsewhere.");
-    FLAGS.put("norebalance", "Data is not moved to balance it.");
-    FLAGS.put("norecover", "Recovery of PGs is suspended.");
-    FLAGS.put("noscrub", "Scrubbing is disabled.");
-    FLAGS.put("notieragent", "Cache tiering is suspended.");
-    FLAGS.put("noup", "OSDs that start are not taken as up.");
-    FLAGS.put("pause", "Nothing is read or written.");
-  }
-
-  private final Place place;
+  private final OsdFlags flags;
 
   CephFlagMethods(Place place) {
-    this.place = place;
+    this.flags = new OsdFlags(place);
   }
 
   List<Method> methods() {
@@ -60,7 +44,7 @@ final class CephFlagMethods {
         Answers.audit(
             PATH + "/{flag}",
             "Whether a flag is set.",
-            call -> set().contains(flag(call.path("flag"))) ? 1 : 0),
+            call -> flags.set().contains(flag(call.path("flag"))) ? 1 : 0),
         new Method(
             Verb.PUT,
             PATH + "/{flag}",
@@ -68,7 +52,7 @@ final class CephFlagMethods {
             Parameters.builder().required("value", Type.BOOLEAN, "Whether it is set").build(),
             MAY_CHANGE,
             call -> {
-              change(flag(call.path("flag")), call.flag("value", false));
+              flags.change(flag(call.path("flag")), call.flag("value", false));
               return null;
             }));
   }
@@ -80,44 +64,18 @@ final class CephFlagMethods {
     return name;
   }
 
-  private void change(String flag, boolean wanted) throws IOException {
-    place.ceph("osd", wanted ? "set" : "unset", flag);
-  }
-
-  /** Those that are as wanted already are left alone, so that the log tells what changed. */
   private Object changed(Call call) {
     Map<String, Boolean> wanted = new LinkedHashMap<>();
     call.all().keySet().stream()
         .filter(FLAGS::containsKey)
         .forEach(flag -> wanted.put(flag, call.flag(flag, false)));
     return call.tasks()
-        .start(
-            "cephsetflags",
-            "",
-            call.user(),
-            log -> {
-              Set<String> before = set();
-              for (Map.Entry<String, Boolean> one : wanted.entrySet()) {
-                if (before.contains(one.getKey()) != one.getValue()) {
-                  change(one.getKey(), one.getValue());
-                  log.line((one.getValue() ? "set " : "took away ") + one.getKey());
-                }
-              }
-            })
+        .start("cephsetflags", "", call.user(), log -> flags.changeAll(wanted, log::line))
         .toString();
   }
 
-  private Set<String> set() throws IOException {
-    String flags = place.json("osd", "dump").path("flags").asString("");
-    Set<String> set = new HashSet<>(Arrays.asList(flags.split(",")));
-    if (set.contains("pauserd") || set.contains("pausewr")) {
-      set.add("pause");
-    }
-    return set;
-  }
-
   private Object flags() throws IOException {
-    Set<String> set = set();
+    Set<String> set = flags.set();
     List<Map<String, Object>> rows = new ArrayList<>();
     FLAGS.forEach(
         (name, description) ->

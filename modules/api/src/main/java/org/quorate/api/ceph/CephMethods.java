@@ -3,8 +3,7 @@ package org.quorate.api.ceph;
 import static org.quorate.api.ceph.Answers.MAY_CHANGE;
 import static org.quorate.api.ceph.Answers.NODE;
 import static org.quorate.api.ceph.Answers.get;
-import static org.quorate.api.ceph.Answers.plain;
-import static org.quorate.api.ceph.Answers.row;
+import static org.quorate.ceph.status.CephJson.plain;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.storage.StorageFile;
 import org.quorate.ceph.Health;
 import org.quorate.ceph.Kind;
 import org.quorate.ceph.Place;
@@ -30,6 +28,9 @@ import org.quorate.ceph.Safety;
 import org.quorate.ceph.Services;
 import org.quorate.ceph.Setup;
 import org.quorate.ceph.Software;
+import org.quorate.ceph.status.CephJson;
+import org.quorate.ceph.status.DaemonStatus;
+import org.quorate.storage.config.StorageFile;
 
 /** The nodes' own Ceph as a whole: beginning, state, services, end. */
 public final class CephMethods implements MethodSet {
@@ -61,7 +62,9 @@ public final class CephMethods implements MethodSet {
                 .optional("scope", Type.oneOf("all", "versions"), "Only the versions")
                 .build(),
             Answers.MAY_LOOK,
-            this::metadata));
+            call ->
+                new DaemonStatus(place)
+                    .versions(!call.optional("scope").equals(Optional.of("versions")))));
     methods.addAll(new CephFlagMethods(place).methods());
     methods.add(
         Answers.index(
@@ -86,7 +89,7 @@ public final class CephMethods implements MethodSet {
             NODE + "/rules",
             "The rules by which Ceph places data.",
             call ->
-                Answers.all(place.json("osd", "crush", "rule", "ls")).stream()
+                CephJson.all(place.json("osd", "crush", "rule", "ls")).stream()
                     .map(rule -> Map.of("name", rule.asString("")))
                     .toList()));
     methods.addAll(new CephConfigMethods(place).methods());
@@ -114,23 +117,6 @@ public final class CephMethods implements MethodSet {
                     "summary", one.summary(),
                     "remedy", one.remedy()))
         .toList();
-  }
-
-  private Object metadata(Call call) throws IOException {
-    boolean whole = !call.optional("scope").equals(Optional.of("versions"));
-    Map<String, Object> all = new LinkedHashMap<>();
-    for (Kind kind : Kind.values()) {
-      Map<String, Object> rows = new LinkedHashMap<>();
-      for (var daemon : Answers.all(place.json(kind.word(), "metadata"))) {
-        String id = daemon.path(kind == Kind.OSD ? "id" : "name").asString("");
-        Object told =
-            whole ? plain(daemon) : row(daemon, "hostname", "ceph_version", "ceph_version_short");
-        rows.put(id + "@" + daemon.path("hostname").asString(""), told);
-      }
-      all.put(kind.word(), rows);
-    }
-    all.put("versions", plain(place.json("versions")));
-    return all;
   }
 
   private Object crush() throws IOException {

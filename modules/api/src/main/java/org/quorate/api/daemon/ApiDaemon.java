@@ -60,7 +60,6 @@ import org.quorate.api.bulk.ClusterBulkMethods;
 import org.quorate.api.bulk.ClusterShutdownMethods;
 import org.quorate.api.bulk.HaAbsence;
 import org.quorate.api.bulk.NodeGuests;
-import org.quorate.api.ceph.CephFile;
 import org.quorate.api.ceph.CephMethods;
 import org.quorate.api.cluster.AuthorityMethods;
 import org.quorate.api.cluster.CertificateMethods;
@@ -145,10 +144,10 @@ import org.quorate.api.reserve.Reserves;
 import org.quorate.api.rest.RestServer;
 import org.quorate.api.services.Systemctl;
 import org.quorate.api.storage.ImportMethods;
-import org.quorate.api.storage.StorageFile;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.tasks.OperationMethods;
 import org.quorate.api.tasks.TaskMethods;
+import org.quorate.ceph.CephFile;
 import org.quorate.ceph.MonitorUpkeep;
 import org.quorate.ceph.Place;
 import org.quorate.ceph.Safety;
@@ -266,8 +265,7 @@ public final class ApiDaemon implements AutoCloseable {
     users = new AccessStore(tree, fileLocks::hold, clock);
     GuestConfigs configs = new GuestConfigs(settings.etcPve());
     StorageMethods storageMethods =
-        new StorageMethods(
-            storages, settings.node(), new StorageFile(tree, fileLocks::hold), configs::user);
+        new StorageMethods(storages, settings.node(), tree, fileLocks::hold, configs::user);
     ApiTokens tokens = new ApiTokens(users, () -> cluster.info().foreign());
     PveRealm pve = new PveRealm(users);
     sessions = new Sessions(new TicketKeyFiles(settings.etcPve()), users, tokens, clock);
@@ -279,7 +277,10 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new LogMethods(programs));
     methods.add(
         new DiskMethods(
-            programs, new StorageFile(tree, fileLocks::hold), settings.node(), Path.of("/")));
+            programs,
+            StorageMethods.storageFile(tree, fileLocks::hold),
+            settings.node(),
+            Path.of("/")));
     NetworkFiles network = new NetworkFiles(Path.of("/"));
     Reload reload =
         new Reload(
@@ -440,7 +441,7 @@ public final class ApiDaemon implements AutoCloseable {
             new Protection(settings.run().resolve("quorate"), SystemCalls::bootMs)::covers,
             configs::datacenterCfg,
             new GuestTraces(tree, fileLocks::hold)));
-    methods.add(new CephMethods(ceph, new StorageFile(tree, fileLocks::hold)));
+    methods.add(new CephMethods(ceph, StorageMethods.storageFile(tree, fileLocks::hold)));
     BackupDefaults.Source backupDefaults =
         BackupDefaults.in(settings.etcPve().resolveSibling("vzdump.conf"));
     BackupRun backups =

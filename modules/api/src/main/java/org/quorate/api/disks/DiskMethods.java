@@ -6,8 +6,8 @@ import java.util.List;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.host.HostCommands;
-import org.quorate.api.storage.StorageFile;
 import org.quorate.model.NodeName;
+import org.quorate.storage.config.StorageFile;
 
 /** All of {@code /nodes/{node}/disks}. */
 public final class DiskMethods implements MethodSet {

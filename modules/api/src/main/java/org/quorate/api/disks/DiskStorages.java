@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
-import org.quorate.api.storage.StorageFile;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.config.Section;
+import org.quorate.storage.config.StorageFile;
 
 /** The storages in storage.cfg that are made of one node's disks. */
 final class DiskStorages {

@@ -29,6 +29,8 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeRemoval;
+import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.usage.EarlyDisks;
 
 /** {@code /nodes/{node}/storage/{storage}/content}: the volumes of a storage. */
@@ -259,53 +261,17 @@ final class ContentMethods implements MethodSet {
     return null;
   }
 
-  private boolean isThere(VolumeId volume, boolean file) throws IOException {
-    if (file) {
-      return storages.files(volume.storage()).find(volume).isPresent();
-    }
-    return storages.list(volume.storage()).stream().anyMatch(one -> one.id().isSameAs(volume));
-  }
-
   private Object delete(Call call) throws IOException {
     VolumeId volume = volume(call);
 
-    boolean file = DirectoryLayout.content(volume).isPresent();
-    if (!file && !storages.definition(volume.storage()).holdsVolumes()) {
-      storages.requireImages(volume.storage());
-    }
-    if (!isThere(volume, file)) {
-      throw ApiException.failed("volume '" + volume + "' does not exist");
-    }
-    Optional<VmId> user = uses.user(volume);
-    if (user.isPresent() && (file || !storages.usage().of(volume).isEmpty())) {
-      throw ApiException.failed(
-          "'%s' is a disk of VM %s: remove it there, with 'qm disk unlink %s --idlist DISK --force'"
-              .formatted(volume, user.get(), user.get()));
-    }
-    if (user.isPresent() && !call.flag("force", false)) {
-      throw ApiException.failed(
-          ("'%s' is a disk of VM %s on another node. If this is its replica, use 'pvesr delete'."
-                  + " If it is a stale copy, and the nodes do not share this storage, add --force 1")
-              .formatted(volume, user.get()));
-    }
-    if (file) {
-      storages.files(volume.storage()).requireRemovable(volume);
-    } else {
-      storages.requireFreeable(volume);
-    }
+    VolumeRemoval removal = new VolumeRemoval(storages, uses);
+    removal.check(volume, call.flag("force", false));
     return call.tasks()
         .start(
             "imgdel",
             volume.owner().map(VmId::toString).orElse(""),
             call.user(),
-            log -> {
-              if (file) {
-                storages.files(volume.storage()).delete(volume);
-              } else {
-                storages.free(volume);
-              }
-              log.line("Removed volume '" + volume + "'");
-            })
+            log -> removal.remove(volume, log))
         .toString();
   }
 }

@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -16,14 +14,13 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
-import org.quorate.model.InvalidInput;
+import org.quorate.model.Secret;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Flag;
-import org.quorate.model.config.Section;
-import org.quorate.storage.Retention;
-import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageType;
+import org.quorate.storage.config.StorageEditor;
+import org.quorate.storage.config.StorageFile;
 import org.quorate.storage.node.Storages;
 
 /** {@code /storage}: what storage.cfg defines. */
@@ -55,10 +52,12 @@ final class DefinitionMethods implements MethodSet {
 
   private final Storages storages;
   private final StorageFile file;
+  private final StorageEditor editor;
 
   DefinitionMethods(Storages storages, StorageFile file) {
     this.storages = storages;
     this.file = file;
+    this.editor = new StorageEditor(storages, file, OptionView.STORAGE::toStore);
   }
 
   @Override
@@ -118,12 +117,6 @@ final class DefinitionMethods implements MethodSet {
         .toList();
   }
 
-  private StorageDefinition definition(Call call) throws IOException {
-    StorageId id = new StorageId(call.path("storage"));
-    StorageConfig config = storages.config();
-    return config.storage(id).orElseThrow(() -> ApiException.failed(config.absence(id)));
-  }
-
   private static Object json(String key, String value) {
     if (FLAGS.contains(key) && Flag.parse(value).isPresent()) {
       return Flag.isOn(value) ? 1L : 0L;
@@ -153,142 +146,40 @@ final class DefinitionMethods implements MethodSet {
     return Long.valueOf(value);
   }
 
+  private StorageDefinition definition(Call call) throws IOException {
+    return editor.definition(new StorageId(call.path("storage")));
+  }
+
+  private static StorageEditor.Settings settings(Call call) {
+    Map<String, String> options = new LinkedHashMap<>();
+    for (Map.Entry<String, String> given : call.all().entrySet()) {
+      String key = given.getKey();
+      if (!SECRET.contains(key) && !List.of("storage", "type", "delete", "digest").contains(key)) {
+        options.put(
+            key, LISTS.contains(key) ? String.join(",", call.list(key)) : given.getValue().strip());
+      }
+    }
+    return new StorageEditor.Settings(
+        options,
+        call.optional("password").map(Secret::of),
+        call.optional("keyring").map(Secret::of));
+  }
+
   private Object create(Call call) throws IOException {
     StorageId id = new StorageId(call.string("storage"));
     StorageType type = StorageType.of(call.string("type"));
-    Section section = changed(type, Section.of(type.name(), id.value()), call);
-    for (String key : type.needed()) {
-      if (section.get(key).isEmpty()) {
-        throw ApiException.parameter(key, "a storage of type '" + type.name() + "' needs it");
-      }
-    }
-    if (section.get("content").isEmpty()) {
-      section = section.with("content", type.content().getFirst());
-    }
-    StorageDefinition fresh = StorageDefinition.of(section);
-    requireNew(id);
-    boolean defined = false;
-    try {
-      keepSecrets(call, fresh);
-      storages.prepare(fresh);
-      Section written = section;
-      file.edit(
-          Optional.empty(),
-          config -> {
-            if (config.section(id.value()).isPresent()) {
-              throw taken(id);
-            }
-            return config.with(written);
-          });
-      defined = true;
-    } finally {
-      if (!defined && storages.config().storage(id).isEmpty()) {
-        file.forget(id);
-      }
-    }
+    editor.create(id, type, settings(call));
     return Map.of("storage", id.value(), "type", type.name());
-  }
-
-  private void requireNew(StorageId id) throws IOException {
-    // Every cluster has 'local', also without a line in the file.
-    if (storages.config().storage(id).filter(one -> !one.options().isEmpty()).isPresent()) {
-      throw taken(id);
-    }
-  }
-
-  private static ApiException taken(StorageId id) {
-    return ApiException.failed("storage ID '" + id + "' already defined");
-  }
-
-  private static Section changed(StorageType type, Section section, Call call) {
-    Section changed = section;
-    for (Map.Entry<String, String> given : call.all().entrySet()) {
-      String key = given.getKey();
-      if (SECRET.contains(key) || List.of("storage", "type", "delete", "digest").contains(key)) {
-        continue;
-      }
-      String sent =
-          LISTS.contains(key) ? String.join(",", call.list(key)) : given.getValue().strip();
-      String value = OptionView.STORAGE.toStore(key, sent, section.get(key));
-      type.refusal(key, value)
-          .ifPresent(
-              why -> {
-                throw ApiException.parameter(key, why);
-              });
-      if (key.equals("prune-backups")) {
-        var readable = Retention.parse(value);
-      }
-      changed = value.isEmpty() ? changed.without(key) : changed.with(key, value);
-    }
-    return changed;
-  }
-
-  private void keepSecrets(Call call, StorageDefinition storage) throws IOException {
-    if (call.optional("password").isPresent()) {
-      if (!storage.type().equals("cifs") || storage.option("username").isEmpty()) {
-        throw ApiException.parameter("password", "It goes with a 'username' of type cifs.");
-      }
-      String password = call.string("password");
-      if (password.chars().anyMatch(Character::isISOControl)) {
-        throw ApiException.parameter("password", "It has to be one line.");
-      }
-      file.password(storage.id(), storage.option("username").get(), password);
-    }
-    if (call.optional("keyring").isPresent()) {
-      String ending =
-          switch (storage.type()) {
-            case "rbd" -> ".keyring";
-            case "cephfs" -> ".secret";
-            default -> throw ApiException.parameter("keyring", "It goes with rbd and cephfs.");
-          };
-      file.cephKey(storage.id(), ending, call.string("keyring"));
-    }
   }
 
   private Object change(Call call) throws IOException {
     StorageDefinition storage = definition(call);
-    StorageType type = StorageType.defined(storage.type());
-    file.edit(
-        call.optional("digest"),
-        config -> {
-          Section section =
-              config
-                  .section(storage.id().value())
-                  .orElseGet(
-                      () ->
-                          Section.of(type.name(), storage.id().value())
-                              .with("path", storage.path()));
-          for (String key : call.list("delete")) {
-            if (type.needed().contains(key) || StorageType.isFixed(key)) {
-              throw ApiException.parameter("delete", "'" + key + "' says which storage it is.");
-            }
-            section = section.without(key);
-          }
-          section = changed(type, section, call);
-          var readable = StorageDefinition.of(section);
-          return config.with(section);
-        });
-    keepSecrets(call, definition(call));
+    editor.update(storage, settings(call), call.list("delete"), call.optional("digest"));
     return Map.of("storage", storage.id().value(), "type", storage.type());
   }
 
   private @Nullable Object delete(Call call) throws IOException {
-    StorageId id = definition(call).id();
-    file.edit(
-        Optional.empty(),
-        config -> {
-          if (config.section(id.value()).isEmpty()) {
-            throw new InvalidInput(
-                "storage '"
-                    + id
-                    + "' is there without a line in storage.cfg: disable it instead,"
-                    + " with 'pvesm set "
-                    + id
-                    + " --disable 1'");
-          }
-          return config.without(id.value());
-        });
-    file.forget(id);
+    editor.remove(definition(call).id());
     return null;
   }
 }

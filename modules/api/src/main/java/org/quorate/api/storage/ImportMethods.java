@@ -1,9 +1,6 @@
 package org.quorate.api.storage;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,15 +18,15 @@ import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.vm.Guests;
-import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.directory.Receiving;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.OvaArchive;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeUses;
+import org.quorate.storage.transfer.FileTransfers;
 
 /** Volumes that are copied, and what guests of other products are made of. */
 public final class ImportMethods implements MethodSet {
@@ -95,7 +92,7 @@ public final class ImportMethods implements MethodSet {
             call.user(),
             log -> {
               if (content.isPresent()) {
-                copyFile(from, content.get(), to, log);
+                new FileTransfers(storages).copyFile(from, content.get(), to, log);
               } else {
                 guests.imports().copy(from, to, log);
               }
@@ -115,20 +112,6 @@ public final class ImportMethods implements MethodSet {
         throw ApiException.failed(
             "'" + disk + "' is in use by VM " + user + ": shut it down, or clone it whole");
       }
-    }
-  }
-
-  private void copyFile(VolumeId from, Content content, VolumeId to, Progress log)
-      throws IOException {
-    String name = to.name().substring(to.name().indexOf('/') + 1);
-    try (Receiving receiving = storages.files(to.storage()).receive(content, name)) {
-      try (OutputStream out = receiving.out()) {
-        Files.copy(Path.of(storages.address(from)), out);
-        out.flush();
-        receiving.sync();
-      }
-      receiving.keep();
-      log.line("copied '" + from + "' to '" + receiving.id() + "'");
     }
   }
 

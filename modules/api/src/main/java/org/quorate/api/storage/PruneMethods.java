@@ -1,7 +1,6 @@
 package org.quorate.api.storage;
 
 import java.io.IOException;
-import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,10 +17,9 @@ import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.model.StorageId;
 import org.quorate.storage.BackupName;
-import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
-import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.node.BackupPruning;
 import org.quorate.storage.node.Storages;
 
 /** {@code …/prunebackups}: which backups stay, and removing the others. */
@@ -83,25 +81,18 @@ final class PruneMethods implements MethodSet {
 
   private Map<StoredFile, String> marked(Call call) throws IOException {
     Retention retention = retention(call);
-    Optional<String> type = call.optional("type");
-    Optional<String> vmid = call.optional("vmid");
-    DirectoryFiles files = storages.files(new StorageId(call.path("storage")));
-    files.requireContent(Content.BACKUP);
-    List<StoredFile> backups = new ArrayList<>();
-    for (StoredFile file : files.list(Content.BACKUP)) {
-      if (isAsked(file, type, vmid)
-          && VolumeRights.may(call, file.id(), new VolumeRights.Use.Backup(file::changedSeconds))) {
-        backups.add(file);
-      }
-    }
-    return retention.marks(backups, LocalDateTime.now());
+    return pruning(call)
+        .mark(
+            retention,
+            call.optional("type"),
+            call.optional("vmid"),
+            file ->
+                VolumeRights.may(
+                    call, file.id(), new VolumeRights.Use.Backup(file::changedSeconds)));
   }
 
-  private static boolean isAsked(StoredFile file, Optional<String> type, Optional<String> vmid) {
-    Optional<BackupName> name = BackupName.parse(file.id().name());
-    return type.map(one -> name.filter(n -> n.type().equals(one)).isPresent()).orElse(true)
-        && vmid.map(one -> name.filter(n -> n.vmid().toString().equals(one)).isPresent())
-            .orElse(true);
+  private BackupPruning pruning(Call call) {
+    return new BackupPruning(storages, new StorageId(call.path("storage")));
   }
 
   private Object marks(Call call) throws IOException {
@@ -125,19 +116,9 @@ final class PruneMethods implements MethodSet {
     StorageId storage = new StorageId(call.path("storage"));
 
     Map<StoredFile, String> marks = marked(call);
+    BackupPruning pruning = pruning(call);
     return call.tasks()
-        .start(
-            "prunebackups",
-            storage.value(),
-            call.user(),
-            log -> {
-              for (Map.Entry<StoredFile, String> mark : marks.entrySet()) {
-                log.line(mark.getValue() + " " + mark.getKey().id());
-                if (mark.getValue().equals("remove")) {
-                  storages.files(storage).delete(mark.getKey().id());
-                }
-              }
-            })
+        .start("prunebackups", storage.value(), call.user(), log -> pruning.prune(marks, log))
         .toString();
   }
 }

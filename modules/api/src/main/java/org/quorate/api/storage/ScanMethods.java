@@ -1,9 +1,6 @@
 package org.quorate.api.storage;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.Secret;
 import org.quorate.storage.scan.Scan;
 
 /** {@code /nodes/{node}/scan}: what there is to make storages of. */
@@ -80,29 +78,14 @@ final class ScanMethods implements MethodSet {
         handler);
   }
 
-  /** The password goes by a file: everyone can read a program's arguments. */
   private Object cifs(Call call) throws IOException {
     if (call.optional("username").isEmpty()) {
       return scan.cifs(call.string("server"), "");
     }
-    Path file =
-        Files.createTempFile(
-            "scan-",
-            ".pw",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    try {
-      Files.writeString(
-          file,
-          line("username", call.string("username"))
-              + line("password", call.optional("password").orElse(""))
-              + line("domain", call.optional("domain").orElse("")));
-      return scan.cifs(call.string("server"), file.toString());
-    } finally {
-      Files.deleteIfExists(file);
-    }
-  }
-
-  private static String line(String key, String value) {
-    return value.isEmpty() ? "" : key + " = " + value.replaceAll("\\p{Cntrl}", "") + "\n";
+    return scan.cifs(
+        call.string("server"),
+        call.string("username"),
+        Secret.of(call.optional("password").orElse("")),
+        call.optional("domain").orElse(""));
   }
 }

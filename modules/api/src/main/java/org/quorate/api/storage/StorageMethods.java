@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.quorate.access.acl.RemovedObjects;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -18,12 +19,18 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.block.Programs;
+import org.quorate.storage.config.StorageFile;
+import org.quorate.storage.node.StorageSpaces;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.scan.Scan;
+import org.quorate.storage.usage.EarlyDisks;
 
 /** Storages: what is defined, how full they are, and what lies on them. */
 public final class StorageMethods implements MethodSet {
@@ -45,13 +52,22 @@ public final class StorageMethods implements MethodSet {
   private final StorageSpaces spaces;
   private final StorageFile file;
   private final VolumeUses uses;
+  private final EarlyDisks earlyDisks;
 
-  public StorageMethods(Storages storages, NodeName node, StorageFile file, VolumeUses uses) {
+  public StorageMethods(
+      Storages storages, NodeName node, Tree tree, FileLock lock, VolumeUses uses) {
     this.storages = storages;
     this.node = node;
-    this.file = file;
+    this.file = storageFile(tree, lock);
+    this.earlyDisks = new EarlyDisks(tree, lock);
     this.uses = uses;
     spaces = new StorageSpaces(storages::space);
+  }
+
+  /** Opens storage.cfg so that a deleted storage loses its permissions. */
+  public static StorageFile storageFile(Tree tree, FileLock lock) {
+    RemovedObjects removed = new RemovedObjects(tree, lock);
+    return new StorageFile(tree, lock, id -> removed.revoke("/storage/" + id));
   }
 
   @Override
@@ -96,7 +112,7 @@ public final class StorageMethods implements MethodSet {
               return Map.of("id", storage.id().value(), "type", storage.type());
             }));
     methods.addAll(new DefinitionMethods(storages, file).methods());
-    methods.addAll(new ContentMethods(storages, uses, file.earlyDisks()).methods());
+    methods.addAll(new ContentMethods(storages, uses, earlyDisks).methods());
     methods.addAll(new TransferMethods(storages, file).methods());
     methods.addAll(new PruneMethods(storages).methods());
     methods.addAll(new ScanMethods(new Scan(Programs.REAL)).methods());

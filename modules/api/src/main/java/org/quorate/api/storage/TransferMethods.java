@@ -2,13 +2,10 @@ package org.quorate.api.storage;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -18,26 +15,22 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
-import org.quorate.api.storage.download.AddressGuard;
-import org.quorate.api.storage.download.Download;
-import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.Storage;
-import org.quorate.storage.directory.Receiving;
+import org.quorate.storage.config.StorageFile;
+import org.quorate.storage.download.AddressGuard;
+import org.quorate.storage.download.Download;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.transfer.Checksum;
+import org.quorate.storage.transfer.FileTransfers;
 
 /** Files that come to a storage: sent by a client, or fetched from a web server. */
 final class TransferMethods implements MethodSet {
   private static final Type KIND = Type.oneOf("iso", "vztmpl", "import");
-  private static final int CHUNK = 256 << 10;
-  private static final int STEP = 10;
-
-  /** Left free for the others on the storage. */
-  private static final long RESERVE = 64L << 20;
 
   private final Storages storages;
+  private final FileTransfers transfers;
   private final StorageFile configuration;
   private final AddressGuard guard;
 
@@ -49,6 +42,7 @@ final class TransferMethods implements MethodSet {
     this.guard = guard;
     this.configuration = configuration;
     this.storages = storages;
+    this.transfers = new FileTransfers(storages);
   }
 
   @Override
@@ -58,7 +52,7 @@ final class TransferMethods implements MethodSet {
             Verb.POST,
             StorageMethods.ONE + "/upload",
             "Take in a CD's image, a template or a disk's image, sent as a form with a file.",
-            Checksum.declare(
+            withChecksum(
                     Parameters.builder()
                         .required("content", KIND, "What it is")
                         .required("filename", Type.text(255), "The file, as the form's last part")
@@ -70,7 +64,7 @@ final class TransferMethods implements MethodSet {
             Verb.POST,
             StorageMethods.ONE + "/download-url",
             "Fetch a CD's image, a template or a disk's image from a web server.",
-            Checksum.declare(
+            withChecksum(
                     Parameters.builder()
                         .required("content", KIND, "What it is")
                         .required("filename", Type.text(255), "What it will be called")
@@ -97,116 +91,8 @@ final class TransferMethods implements MethodSet {
     return Content.of(call.string("content")).orElseThrow();
   }
 
-  private Object upload(Call call) throws IOException {
-    InputStream file =
-        call.file()
-            .orElseThrow(
-                () ->
-                    ApiException.parameter("filename", "Send the file itself, as a form's part."));
-    StorageId storage = new StorageId(call.path("storage"));
-    Checksum checksum = Checksum.of(call);
-    long bytes;
-    try (Receiving receiving =
-        storages.files(storage).receive(content(call), call.string("filename"))) {
-      bytes = copy(file, receiving, checksum, room(storage), -1, Optional.empty());
-      checksum.require();
-      receiving.keep();
-      String told = "'" + receiving.id() + "' was uploaded, " + bytes + " bytes";
-      return call.tasks().start("imgcopy", "", call.user(), log -> log.line(told)).toString();
-    }
-  }
-
-  private long room(StorageId storage) throws IOException {
-    Storage.Space space = storages.space(storages.definition(storage));
-    return Math.max(0, space.available() - RESERVE);
-  }
-
-  /** Copies all of it, or fails as soon as it is known not to fit. */
-  private static long copy(
-      InputStream from,
-      Receiving to,
-      Checksum checksum,
-      long room,
-      long length,
-      Optional<Progress> log)
-      throws IOException {
-    requireRoom(length, room);
-    byte[] chunk = new byte[CHUNK];
-    long copied = 0;
-    int told = 0;
-    try (OutputStream out = checksum.adding(to.out())) {
-      for (int read = from.read(chunk); read >= 0; read = from.read(chunk)) {
-        if (Thread.interrupted()) {
-          throw new IOException("stopped");
-        }
-        copied += read;
-        requireRoom(copied, room);
-        out.write(chunk, 0, read);
-        int percent = length > 0 ? (int) (copied * 100 / length) : 0;
-        if (percent >= told + STEP && log.isPresent()) {
-          told = percent;
-          log.get().line(percent + " %");
-        }
-      }
-      out.flush();
-      to.sync();
-    }
-    if (length >= 0 && copied != length) {
-      throw new IOException("only " + copied + " of " + length + " bytes came");
-    }
-    return copied;
-  }
-
-  private static void requireRoom(long bytes, long room) throws IOException {
-    if (bytes > room) {
-      throw new IOException(
-          "the storage has room for " + (room >> 20) + " MiB only: free some, or use another one");
-    }
-  }
-
-  private Object download(Call call) throws IOException {
-    StorageId storage = new StorageId(call.path("storage"));
-    Content content = content(call);
-    URI uri = Download.uri(call.string("url"));
-    String name = call.string("filename");
-    boolean packed = call.optional("compression").isPresent();
-    Checksum checksum = Checksum.of(call);
-    Download download = downloads(call);
-    try (Receiving look = storages.files(storage).receive(content, name)) {
-      requireNew(look);
-    }
-    return call.tasks()
-        .start(
-            "download",
-            storage.value(),
-            call.user(),
-            log -> {
-              log.line("downloading " + Download.shown(uri) + " to " + storage);
-              Download.File file = download.open("GET", uri);
-              try (InputStream in = file.content();
-                  InputStream plain = packed ? new GZIPInputStream(in) : in;
-                  Receiving receiving = storages.files(storage).receive(content, name)) {
-                long length = packed ? -1 : file.length();
-                long bytes =
-                    copy(plain, receiving, checksum, room(storage), length, Optional.of(log));
-                checksum.require();
-                requireNew(receiving);
-                receiving.keep();
-                log.line("'" + receiving.id() + "' is there, " + bytes + " bytes");
-              }
-            })
-        .toString();
-  }
-
   private Download downloads(Call call) throws IOException {
     return Download.of(call.flag("verify-certificates", true), configuration.datacenter(), guard);
-  }
-
-  private static void requireNew(Receiving file) {
-    if (file.replaces()) {
-      throw ApiException.failed(
-          "'" + file.id() + "' is there already: remove it first, or give another name");
-    }
   }
 
   private Object metadata(Call call) throws IOException, InterruptedException {
@@ -223,5 +109,52 @@ final class TransferMethods implements MethodSet {
     }
     file.type().ifPresent(type -> row.put("mimetype", type.replaceFirst("\\s*;.*", "")));
     return row;
+  }
+
+  private static Parameters.Builder withChecksum(Parameters.Builder to) {
+    return to.optional("checksum", Type.matching("[0-9A-Fa-f]{32,128}"), "What the file must have")
+        .optional(
+            "checksum-algorithm",
+            Type.oneOf("md5", "sha1", "sha224", "sha256", "sha384", "sha512"),
+            "Of the checksum")
+        .requires("checksum", "checksum-algorithm")
+        .requires("checksum-algorithm", "checksum");
+  }
+
+  private static Checksum checksum(Call call) {
+    return Checksum.of(
+        call.optional("checksum-algorithm").orElse(""), call.optional("checksum").orElse(""));
+  }
+
+  private static FileTransfers.Target target(Call call) {
+    return new FileTransfers.Target(
+        new StorageId(call.path("storage")), content(call), call.string("filename"));
+  }
+
+  private Object upload(Call call) throws IOException {
+    InputStream file =
+        call.file()
+            .orElseThrow(
+                () ->
+                    ApiException.parameter("filename", "Send the file itself, as a form's part."));
+    FileTransfers.Stored stored = transfers.upload(file, target(call), checksum(call));
+    String told = "'" + stored.id() + "' was uploaded, " + stored.bytes() + " bytes";
+    return call.tasks().start("imgcopy", "", call.user(), log -> log.line(told)).toString();
+  }
+
+  private Object download(Call call) throws IOException {
+    FileTransfers.Target target = target(call);
+    URI uri = Download.uri(call.string("url"));
+    boolean gzip = call.optional("compression").isPresent();
+    Checksum checksum = checksum(call);
+    Download download = downloads(call);
+    transfers.requireAbsent(target);
+    return call.tasks()
+        .start(
+            "download",
+            target.storage().value(),
+            call.user(),
+            log -> transfers.download(download, uri, gzip, target, checksum, log))
+        .toString();
   }
 }

@@ -15,7 +15,8 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Page;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
-import org.quorate.api.storage.StorageFile;
+import org.quorate.api.storage.StorageMethods;
+import org.quorate.ceph.CephFile;
 import org.quorate.ceph.Place;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.FileLock;
@@ -41,7 +42,8 @@ class CephStoragesTest {
     Tree tree = new Tree(pve, Tree.LIMIT);
     FileLock lock = (file, edit) -> edit.call();
     Place place = new Place(NODE, pve, pve, new CephFile(tree, lock), this::answer);
-    table = new MethodTable(List.of(new CephMethods(place, new StorageFile(tree, lock))));
+    table =
+        new MethodTable(List.of(new CephMethods(place, StorageMethods.storageFile(tree, lock))));
   }
 
   private String answer(List<String> argv) {

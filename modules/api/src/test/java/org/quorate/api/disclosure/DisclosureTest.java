@@ -30,7 +30,6 @@ import org.quorate.api.Verb;
 import org.quorate.api.backup.BackupDefaults;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.backup.BackupRun;
-import org.quorate.api.ceph.CephFile;
 import org.quorate.api.ceph.CephMethods;
 import org.quorate.api.ha.HaRequests;
 import org.quorate.api.history.HistoryMethods;
@@ -42,8 +41,8 @@ import org.quorate.api.options.OptionMethods;
 import org.quorate.api.overview.ConfigNotices;
 import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.QemuMethods;
-import org.quorate.api.storage.StorageFile;
 import org.quorate.api.storage.StorageMethods;
+import org.quorate.ceph.CephFile;
 import org.quorate.ceph.Place;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.vm.Guests;
@@ -52,6 +51,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.Tree;
+import org.quorate.storage.config.StorageFile;
 import org.quorate.storage.node.Storages;
 
 /** Every secret contains CANARY; no answer to a limited user does. */
@@ -158,7 +158,7 @@ class DisclosureTest {
     Tree tree = new Tree(pve, Tree.LIMIT);
     Storages storages = new Storages(pve.resolve("storage.cfg"), NODE);
     Guests guests = new Guests(GuestSettings.of(NODE, pve, root.resolve("run")), storages);
-    StorageFile storageFile = new StorageFile(tree, (file, edit) -> edit.call());
+    StorageFile storageFile = StorageMethods.storageFile(tree, (file, edit) -> edit.call());
     String cephSettings =
         """
         [{"section":"mgr","name":"mgr/influx/password","value":"CANARY"},
@@ -182,7 +182,8 @@ class DisclosureTest {
             new NetworkMethods(root, new NetworkFiles(root)),
             new OptionMethods(tree, (file, edit) -> edit.call()),
             new ConfigNotices(new HaFiles(tree)),
-            new StorageMethods(storages, NODE, storageFile, volume -> Optional.empty()),
+            new StorageMethods(
+                storages, NODE, tree, (file, edit) -> edit.call(), volume -> Optional.empty()),
             new MetricMethods(tree, (file, edit) -> edit.call(), List::of, InstantSource.system()),
             new CephMethods(
                 new Place(NODE, pve, root, cephFile, argv -> cephSettings), storageFile),

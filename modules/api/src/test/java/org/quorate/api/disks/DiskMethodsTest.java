@@ -18,9 +18,10 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.host.HostCommands;
-import org.quorate.api.storage.StorageFile;
+import org.quorate.api.storage.StorageMethods;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
+import org.quorate.storage.config.StorageFile;
 
 /** Disks of a host whose programs answer what is written here; see {@link LoopDisksTest}. */
 class DiskMethodsTest {
@@ -87,7 +88,8 @@ class DiskMethodsTest {
           return says.getOrDefault(known, "");
         };
     StorageFile file =
-        new StorageFile(new Tree(root.resolve("pve"), Tree.LIMIT), (name, edit) -> edit.call());
+        StorageMethods.storageFile(
+            new Tree(root.resolve("pve"), Tree.LIMIT), (name, edit) -> edit.call());
     table = new MethodTable(List.of(new DiskMethods(host, file, new NodeName("node1"), root)));
   }
 

@@ -26,7 +26,6 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.bulk.ClusterBulkMethods;
-import org.quorate.api.ceph.CephFile;
 import org.quorate.api.ceph.CephMethods;
 import org.quorate.api.cluster.CertificateMethods;
 import org.quorate.api.console.Consoles;
@@ -56,7 +55,8 @@ import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeCertificates;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.CapabilityMethods;
-import org.quorate.api.storage.StorageFile;
+import org.quorate.api.storage.StorageMethods;
+import org.quorate.ceph.CephFile;
 import org.quorate.ceph.Place;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -114,7 +114,7 @@ class EveryMethodTest {
             new LogMethods(commands),
             new DiskMethods(
                 commands,
-                new StorageFile(tree, (file, edit) -> edit.call()),
+                StorageMethods.storageFile(tree, (file, edit) -> edit.call()),
                 new NodeName("node1"),
                 host),
             new NetworkMethods(host, network),
@@ -127,7 +127,7 @@ class EveryMethodTest {
                 InstantSource.system()),
             new MetricMethods(tree, (file, edit) -> edit.call(), List::of, InstantSource.system()),
             new OptionMethods(tree, (file, edit) -> edit.call()),
-            new CephMethods(ceph, new StorageFile(tree, (file, edit) -> edit.call())),
+            new CephMethods(ceph, StorageMethods.storageFile(tree, (file, edit) -> edit.call())),
             new CertificateMethods(
                 List::of, new NodeCertificates(new ClusterKeys(etcPve), new NodeName("node1"))),
             new HardwareMethods(devices),

@@ -36,7 +36,6 @@ import org.quorate.api.backup.BackupRun;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.QemuMethods;
-import org.quorate.api.storage.StorageFile;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.vm.Guests;
@@ -97,8 +96,7 @@ class TenantRightsTest {
             List.of(
                 new QemuMethods(
                     guests, new NotManaged(), sid -> true, () -> "", new GuestTraces(tree, lock)),
-                new StorageMethods(
-                    storages, NODE, new StorageFile(tree, lock), v -> Optional.empty()),
+                new StorageMethods(storages, NODE, tree, lock, v -> Optional.empty()),
                 new BackupMethods(backups, storages, NODE),
                 new PoolMethods(users, call -> List.of()),
                 new AclMethods(users),

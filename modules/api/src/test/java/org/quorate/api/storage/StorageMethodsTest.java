@@ -56,7 +56,8 @@ class StorageMethodsTest {
         new StorageMethods(
             new Storages(pve.resolve("storage.cfg"), node),
             node,
-            new StorageFile(new Tree(pve, Tree.LIMIT), (file, edit) -> edit.call()),
+            new Tree(pve, Tree.LIMIT),
+            (file, edit) -> edit.call(),
             volume -> volume.owner().filter(new VmId(100)::equals)));
   }
 
@@ -226,7 +227,8 @@ class StorageMethodsTest {
         new StorageMethods(
             new Storages(pve.resolve("storage.cfg"), node),
             node,
-            new StorageFile(new Tree(pve, Tree.LIMIT), (file, edit) -> edit.call()),
+            new Tree(pve, Tree.LIMIT),
+            (file, edit) -> edit.call(),
             volume -> Optional.empty());
     MethodSet here =
         () ->

@@ -62,7 +62,7 @@ class TransferMethodsTest {
             dir.resolve("log"),
             new TransferMethods(
                 new Storages(pve.resolve("storage.cfg"), new NodeName("node1")),
-                new StorageFile(new Tree(pve, Tree.LIMIT), (file, edit) -> edit.call()),
+                StorageMethods.storageFile(new Tree(pve, Tree.LIMIT), (file, edit) -> edit.call()),
                 address -> refusal));
     client = node.client().loggedIn(node);
   }

@@ -1,12 +1,16 @@
 package org.quorate.storage.scan;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.Secret;
 import org.quorate.storage.block.Programs;
 
 /** Asks the host and other machines, by the programs made for it. Each answer is a list of rows. */
@@ -57,24 +61,6 @@ public final class Scan {
         .filter(words -> words[0].startsWith("/"))
         .forEach(
             words -> rows.add(row("path", words[0], "options", words.length > 1 ? words[1] : "")));
-    return rows;
-  }
-
-  /**
-   * The shares of a Windows or Samba server.
-   *
-   * @param credentials a file for smbclient's {@code --authentication-file}; empty for a guest
-   */
-  public List<Map<String, Object>> cifs(String server, String credentials) throws IOException {
-    List<String> argv = new ArrayList<>(List.of("smbclient", "--grepable", "--list"));
-    argv.add(host(server));
-    argv.add(credentials.isEmpty() ? "--no-pass" : "--authentication-file=" + credentials);
-    List<Map<String, Object>> rows = new ArrayList<>();
-    run("smbclient", argv)
-        .lines()
-        .map(line -> line.split("\\|", 3))
-        .filter(words -> words.length == 3 && words[0].equals("Disk"))
-        .forEach(words -> rows.add(row("share", words[1], "description", words[2])));
     return rows;
   }
 
@@ -166,5 +152,45 @@ public final class Scan {
       row.put(pairs[i], pairs[i + 1]);
     }
     return row;
+  }
+
+  /**
+   * The shares of a Windows or Samba server.
+   *
+   * @param credentials a file for smbclient's {@code --authentication-file}; empty for a guest
+   */
+  public List<Map<String, Object>> cifs(String server, String credentials) throws IOException {
+    List<String> argv = new ArrayList<>(List.of("smbclient", "--grepable", "--list"));
+    argv.add(host(server));
+    argv.add(credentials.isEmpty() ? "--no-pass" : "--authentication-file=" + credentials);
+    List<Map<String, Object>> rows = new ArrayList<>();
+    run("smbclient", argv)
+        .lines()
+        .map(line -> line.split("\\|", 3))
+        .filter(words -> words.length == 3 && words[0].equals("Disk"))
+        .forEach(words -> rows.add(row("share", words[1], "description", words[2])));
+    return rows;
+  }
+
+  /** The password goes by a file: everyone can read a program's arguments. */
+  public List<Map<String, Object>> cifs(String server, String user, Secret password, String domain)
+      throws IOException {
+    Path file =
+        Files.createTempFile(
+            "scan-",
+            ".pw",
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try {
+      Files.writeString(
+          file,
+          line("username", user) + line("password", password.reveal()) + line("domain", domain));
+      return cifs(server, file.toString());
+    } finally {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private static String line(String key, String value) {
+    return value.isEmpty() ? "" : key + " = " + value.replaceAll("\\p{Cntrl}", "") + "\n";
   }
 }

@@ -1,4 +1,4 @@
-package org.quorate.api.storage;
+package org.quorate.storage.node;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import org.quorate.storage.StorageDefinition;
  * How full storages are. Each is asked by a thread of its own, so that one that hangs holds up
  * neither the others nor who asks: it counts as not there until it answers.
  */
-final class StorageSpaces {
+public final class StorageSpaces {
   /** Local storages answer at once, a network's within this. */
   private static final Duration PATIENCE = Duration.ofMillis(500);
 
@@ -31,8 +31,8 @@ final class StorageSpaces {
   private static final long SHARE = 50;
 
   /** Asks a storage. */
-  interface Source {
-    Storage.Space of(StorageDefinition storage) throws IOException;
+  public interface Source {
+    public Storage.Space of(StorageDefinition storage) throws IOException;
   }
 
   /** A storage that answers slowly is as full as it was so long. */
@@ -56,11 +56,11 @@ final class StorageSpaces {
 
   private final Map<StorageId, Reading> readings = new ConcurrentHashMap<>();
 
-  StorageSpaces(Source source) {
+  public StorageSpaces(Source source) {
     this.source = source;
   }
 
-  Storage.Space of(StorageDefinition storage) {
+  public Storage.Space of(StorageDefinition storage) {
     Reading reading =
         readings.compute(
             storage.id(),
@@ -88,7 +88,7 @@ final class StorageSpaces {
   }
 
   /** For how long a storage that is not there has been away. */
-  Duration absence(StorageId storage) {
+  public Duration absence(StorageId storage) {
     long now = System.nanoTime();
     return Duration.ofNanos(now - seen.getOrDefault(storage, now));
   }

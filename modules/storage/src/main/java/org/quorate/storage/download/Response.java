@@ -1,4 +1,4 @@
-package org.quorate.api.storage.download;
+package org.quorate.storage.download;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package org.quorate.api.storage;
+package org.quorate.storage.transfer;
 
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
@@ -7,13 +7,10 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
-import org.quorate.api.ApiException;
-import org.quorate.api.Call;
-import org.quorate.api.Parameters;
-import org.quorate.api.Type;
+import org.quorate.model.Refused;
 
 /** What a file's content must add up to, as its publisher says. */
-final class Checksum {
+public final class Checksum {
   private static final Map<String, String> ALGORITHMS =
       Map.of(
           "md5", "MD5",
@@ -33,23 +30,17 @@ final class Checksum {
     this.digest = digest;
   }
 
-  static Parameters.Builder declare(Parameters.Builder to) {
-    return to.optional("checksum", Type.matching("[0-9A-Fa-f]{32,128}"), "What the file must have")
-        .optional(
-            "checksum-algorithm",
-            Type.oneOf("md5", "sha1", "sha224", "sha256", "sha384", "sha512"),
-            "Of the checksum")
-        .requires("checksum", "checksum-algorithm")
-        .requires("checksum-algorithm", "checksum");
-  }
-
-  /** The one that a call gives; without one every content is right. */
-  static Checksum of(Call call) {
-    String algorithm = call.optional("checksum-algorithm").orElse("");
+  /**
+   * Without a checksum, any content is accepted.
+   *
+   * @param algorithm such as {@code sha256}
+   * @param expected in hexadecimal, or empty
+   */
+  public static Checksum of(String algorithm, String expected) {
     try {
       return new Checksum(
           algorithm,
-          call.optional("checksum").orElse("").toLowerCase(Locale.ROOT),
+          expected.toLowerCase(Locale.ROOT),
           MessageDigest.getInstance(ALGORITHMS.getOrDefault(algorithm, "SHA-256")));
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException(impossible);
@@ -66,7 +57,7 @@ final class Checksum {
     if (!wanted.isEmpty()) {
       String found = HexFormat.of().formatHex(digest.digest());
       if (!found.equals(wanted)) {
-        throw ApiException.failed(
+        throw new Refused(
             "checksum mismatch: got '"
                 + found
                 + "' != expect '"

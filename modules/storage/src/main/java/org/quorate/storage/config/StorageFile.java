@@ -1,11 +1,11 @@
-package org.quorate.api.storage;
+package org.quorate.storage.config;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.quorate.access.acl.RemovedObjects;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
@@ -13,28 +13,24 @@ import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
-import org.quorate.storage.usage.EarlyDisks;
 
 /** {@code storage.cfg}, and what storages need to log in somewhere, which only root reads. */
 public final class StorageFile {
   private final Tree tree;
   private final SectionFile file;
-  private final RemovedObjects removed;
-  private final EarlyDisks earlyDisks;
+  private final Consumer<String> removed;
 
-  public StorageFile(Tree tree, FileLock lock) {
+  /**
+   * @param removed receives the ID of each storage that an edit deletes, to revoke its permissions
+   */
+  public StorageFile(Tree tree, FileLock lock, Consumer<String> removed) {
     this.tree = tree;
-    this.removed = new RemovedObjects(tree, lock);
-    this.earlyDisks = new EarlyDisks(tree, lock);
+    this.removed = removed;
     this.file = new SectionFile(tree, lock, StorageConfig.PATH);
   }
 
-  EarlyDisks earlyDisks() {
-    return earlyDisks;
-  }
-
   /** As {@link SectionFile#digest}. */
-  String digest() throws IOException {
+  public String digest() throws IOException {
     return file.digest();
   }
 
@@ -44,7 +40,7 @@ public final class StorageFile {
   }
 
   /** The text of datacenter.cfg, which has the proxy for downloads; empty when there is none. */
-  String datacenter() throws IOException {
+  public String datacenter() throws IOException {
     return tree.read("datacenter.cfg").orElse("");
   }
 
@@ -61,7 +57,7 @@ public final class StorageFile {
               .forEach(deleted::add);
           return after;
         });
-    deleted.forEach(id -> removed.revoke("/storage/" + id));
+    deleted.forEach(removed);
   }
 
   /** Keeps what a storage logs in with, as {@code priv/storage/ID.pw}. */

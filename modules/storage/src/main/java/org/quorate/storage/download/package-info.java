@@ -1,3 +1,3 @@
 /** Downloads from web servers on a user's behalf, and the addresses that they must not reach. */
 @org.jspecify.annotations.NullMarked
-package org.quorate.api.storage.download;
+package org.quorate.storage.download;

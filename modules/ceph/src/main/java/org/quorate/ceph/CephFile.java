@@ -1,9 +1,8 @@
-package org.quorate.api.ceph;
+package org.quorate.ceph;
 
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.quorate.ceph.SharedConfig;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;

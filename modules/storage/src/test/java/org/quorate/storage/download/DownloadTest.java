@@ -1,4 +1,4 @@
-package org.quorate.api.storage.download;
+package org.quorate.storage.download;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

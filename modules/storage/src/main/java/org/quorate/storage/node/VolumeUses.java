@@ -1,4 +1,4 @@
-package org.quorate.api.storage;
+package org.quorate.storage.node;
 
 import java.util.Optional;
 import org.quorate.model.VmId;

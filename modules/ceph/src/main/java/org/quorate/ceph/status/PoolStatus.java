@@ -1,9 +1,11 @@
-package org.quorate.api.ceph;
+package org.quorate.ceph.status;
 
-import static org.quorate.api.ceph.Answers.row;
+import static org.quorate.ceph.status.CephJson.row;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,8 +13,8 @@ import org.quorate.ceph.Place;
 import org.quorate.ceph.Pools;
 import tools.jackson.databind.JsonNode;
 
-/** How one of Ceph's pools is set. */
-final class PoolStatus {
+/** The pools and file systems, with their settings and usage. */
+public final class PoolStatus {
   private static final List<String> FLAGS =
       List.of(
           "hashpspool",
@@ -25,7 +27,7 @@ final class PoolStatus {
 
   private final Place place;
 
-  PoolStatus(Place place) {
+  public PoolStatus(Place place) {
     this.place = place;
   }
 
@@ -34,7 +36,7 @@ final class PoolStatus {
    *
    * @param verbose also what is in it, and what Ceph's autoscaler finds
    */
-  Map<String, Object> of(String name, boolean verbose) throws IOException {
+  public Map<String, Object> of(String name, boolean verbose) throws IOException {
     JsonNode pool = new Pools(place).find(name);
     Map<String, Object> status = new TreeMap<>();
     status.put("name", name);
@@ -63,15 +65,50 @@ final class PoolStatus {
       status.put("application_list", applications);
       for (JsonNode one : place.json("df").path("pools")) {
         if (one.path("name").asString("").equals(name)) {
-          status.put("statistics", Answers.plain(one.path("stats")));
+          status.put("statistics", CephJson.plain(one.path("stats")));
         }
       }
       for (JsonNode one : place.json("osd", "pool", "autoscale-status")) {
         if (one.path("pool_name").asString("").equals(name)) {
-          status.put("autoscale_status", Answers.plain(one));
+          status.put("autoscale_status", CephJson.plain(one));
         }
       }
     }
     return status;
+  }
+
+  public List<Object> pools() throws IOException {
+    Map<String, JsonNode> usage = new LinkedHashMap<>();
+    place.json("df").path("pools").forEach(p -> usage.put(p.path("name").asString(""), p));
+    Map<Integer, String> rules = new LinkedHashMap<>();
+    place
+        .json("osd", "crush", "rule", "dump")
+        .forEach(r -> rules.put(r.path("rule_id").asInt(-1), r.path("rule_name").asString("")));
+    List<Object> rows = new ArrayList<>();
+    for (JsonNode pool : place.json("osd", "pool", "ls", "detail")) {
+      String name = pool.path("pool_name").asString("");
+      Map<String, Object> row = new LinkedHashMap<>();
+      row.put("pool", pool.path("pool_id").asInt(pool.path("pool").asInt(0)));
+      row.put("pool_name", name);
+      row.putAll(row(pool, "size", "min_size", "pg_num", "pg_autoscale_mode", "crush_rule"));
+      row.put("crush_rule_name", rules.getOrDefault(pool.path("crush_rule").asInt(-1), ""));
+      row.put("type", pool.path("type").asInt(1) == 1 ? "replicated" : "erasure");
+      row.put("application_metadata", CephJson.plain(pool.path("application_metadata")));
+      JsonNode stats = usage.getOrDefault(name, pool).path("stats");
+      row.put("bytes_used", stats.path("bytes_used").asLong(0));
+      row.put("percent_used", stats.path("percent_used").asDouble(0));
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  public List<Object> fileSystems() throws IOException {
+    List<Object> rows = new ArrayList<>();
+    for (JsonNode one : place.json("fs", "ls")) {
+      Map<String, Object> row = row(one, "name", "metadata_pool", "metadata_pool_id", "data_pools");
+      row.put("data_pool", one.path("data_pools").path(0).asString(""));
+      rows.add(row);
+    }
+    return rows;
   }
 }

@@ -1,0 +1,65 @@
+package org.quorate.ceph;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** The cluster-wide OSD flags, such as {@code noout}. */
+public final class OsdFlags {
+  /** Source: docs.ceph.com, "Health checks", OSDMAP_FLAGS. */
+  private static final Map<String, String> FLAGS = new LinkedHashMap<>();
+
+  static {
+    FLAGS.put("nobackfill", "Backfilling of PGs is suspended.");
+    FLAGS.put("nodeep-scrub", "Deep scrubbing is disabled.");
+    FLAGS.put("nodown", "Reports of failed OSDs are ignored.");
+    FLAGS.put("noin", "OSDs that were taken out stay out when they start.");
+    FLAGS.put("noout", "OSDs that are down stay in: nothing is copied elsewhere.");
+    FLAGS.put("norebalance", "Data is not moved to balance it.");
+    FLAGS.put("norecover", "Recovery of PGs is suspended.");
+    FLAGS.put("noscrub", "Scrubbing is disabled.");
+    FLAGS.put("notieragent", "Cache tiering is suspended.");
+    FLAGS.put("noup", "OSDs that start are not taken as up.");
+    FLAGS.put("pause", "Nothing is read or written.");
+  }
+
+  private final Place place;
+
+  public OsdFlags(Place place) {
+    this.place = place;
+  }
+
+  /** The known flags with their descriptions, sorted by name. */
+  public static Map<String, String> descriptions() {
+    return Collections.unmodifiableMap(FLAGS);
+  }
+
+  /** The flags that are set. */
+  public Set<String> set() throws IOException {
+    String flags = place.json("osd", "dump").path("flags").asString("");
+    Set<String> set = new HashSet<>(Arrays.asList(flags.split(",")));
+    if (set.contains("pauserd") || set.contains("pausewr")) {
+      set.add("pause");
+    }
+    return set;
+  }
+
+  public void change(String flag, boolean wanted) throws IOException {
+    place.ceph("osd", wanted ? "set" : "unset", flag);
+  }
+
+  /** Those that are as wanted already are left alone, so that the log tells what changed. */
+  public void changeAll(Map<String, Boolean> wanted, Progress log) throws IOException {
+    Set<String> before = set();
+    for (Map.Entry<String, Boolean> one : wanted.entrySet()) {
+      if (before.contains(one.getKey()) != one.getValue()) {
+        change(one.getKey(), one.getValue());
+        log.line((one.getValue() ? "set " : "took away ") + one.getKey());
+      }
+    }
+  }
+}

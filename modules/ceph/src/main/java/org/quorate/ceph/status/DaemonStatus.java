@@ -1,0 +1,119 @@
+package org.quorate.ceph.status;
+
+import static org.quorate.ceph.status.CephJson.plain;
+import static org.quorate.ceph.status.CephJson.row;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.quorate.ceph.Kind;
+import org.quorate.ceph.Place;
+import tools.jackson.databind.JsonNode;
+
+/** The monitors, managers and metadata servers, with their states and versions. */
+public final class DaemonStatus {
+  private final Place place;
+
+  public DaemonStatus(Place place) {
+    this.place = place;
+  }
+
+  public List<Object> monitors() throws IOException {
+    JsonNode status = place.json("quorum_status");
+    Set<String> quorum = new HashSet<>();
+    status.path("quorum_names").forEach(name -> quorum.add(name.asString("")));
+    Map<String, JsonNode> known = metadata(Kind.MONITOR);
+    List<Object> rows = new ArrayList<>();
+    for (JsonNode monitor : status.path("monmap").path("mons")) {
+      String name = monitor.path("name").asString("");
+      boolean in = quorum.contains(name);
+      Map<String, Object> row =
+          described(known.getOrDefault(name, monitor), name, in ? "running" : "stopped");
+      row.put("quorum", in ? 1 : 0);
+      row.putAll(row(monitor, "rank", "addr"));
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  public List<Object> managers() throws IOException {
+    JsonNode dump = place.json("mgr", "dump");
+    Map<String, JsonNode> known = metadata(Kind.MANAGER);
+    List<Object> rows = new ArrayList<>();
+    String active = dump.path("active_name").asString("");
+    if (!active.isEmpty()) {
+      rows.add(described(known.getOrDefault(active, dump), active, "active"));
+    }
+    for (JsonNode standby : dump.path("standbys")) {
+      String name = standby.path("name").asString("");
+      rows.add(described(known.getOrDefault(name, standby), name, "standby"));
+    }
+    return rows;
+  }
+
+  public List<Object> metadataServers() throws IOException {
+    JsonNode dump = place.json("fs", "dump");
+    Map<String, JsonNode> known = metadata(Kind.METADATA);
+    List<Object> rows = new ArrayList<>();
+    for (JsonNode standby : dump.path("standbys")) {
+      String name = standby.path("name").asString("");
+      rows.add(described(known.getOrDefault(name, standby), name, "up:standby"));
+    }
+    for (JsonNode system : dump.path("filesystems")) {
+      JsonNode map = system.path("mdsmap");
+      for (JsonNode server : map.path("info")) {
+        String name = server.path("name").asString("");
+        Map<String, Object> row =
+            described(
+                known.getOrDefault(name, server), name, server.path("state").asString("unknown"));
+        row.put("fs_name", map.path("fs_name").asString(""));
+        row.putAll(row(server, "rank"));
+        rows.add(row);
+      }
+    }
+    return rows;
+  }
+
+  private Map<String, JsonNode> metadata(Kind kind) throws IOException {
+    Map<String, JsonNode> all = new LinkedHashMap<>();
+    for (JsonNode one : CephJson.all(place.json(kind.word(), "metadata"))) {
+      all.put(one.path("name").asString(""), one);
+    }
+    return all;
+  }
+
+  private static Map<String, Object> described(JsonNode known, String name, String state) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("name", name);
+    row.put("state", state);
+    row.put("host", known.path("hostname").asString(""));
+    row.putAll(row(known, "addr", "ceph_version", "ceph_version_short"));
+    return row;
+  }
+
+  /**
+   * All daemons by kind.
+   *
+   * @param whole with all their metadata, not only host and version
+   */
+  public Map<String, Object> versions(boolean whole) throws IOException {
+
+    Map<String, Object> all = new LinkedHashMap<>();
+    for (Kind kind : Kind.values()) {
+      Map<String, Object> rows = new LinkedHashMap<>();
+      for (var daemon : CephJson.all(place.json(kind.word(), "metadata"))) {
+        String id = daemon.path(kind == Kind.OSD ? "id" : "name").asString("");
+        Object told =
+            whole ? plain(daemon) : row(daemon, "hostname", "ceph_version", "ceph_version_short");
+        rows.put(id + "@" + daemon.path("hostname").asString(""), told);
+      }
+      all.put(kind.word(), rows);
+    }
+    all.put("versions", plain(place.json("versions")));
+    return all;
+  }
+}

@@ -1,0 +1,188 @@
+package org.quorate.storage.config;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import org.quorate.model.StorageId;
+import org.quorate.model.config.Section;
+import org.quorate.storage.Retention;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StorageType;
+import org.quorate.storage.node.Storages;
+
+/** Adds, changes and removes the storages of storage.cfg. */
+public final class StorageEditor {
+  /** Restores what a client was not shown of an option, such as a password in mount options. */
+  @FunctionalInterface
+  public interface Unmasking {
+    String toStore(String key, String sent, Optional<String> stored);
+  }
+
+  /**
+   * What to set.
+   *
+   * @param options by their names in storage.cfg; an empty value removes the option
+   * @param password of a CIFS user
+   * @param keyring of a Ceph client
+   */
+  public record Settings(
+      Map<String, String> options, Optional<Secret> password, Optional<Secret> keyring) {}
+
+  private final Storages storages;
+  private final StorageFile file;
+  private final Unmasking unmasking;
+
+  public StorageEditor(Storages storages, StorageFile file, Unmasking unmasking) {
+    this.storages = storages;
+    this.file = file;
+    this.unmasking = unmasking;
+  }
+
+  /** The definition of a storage, whether or not this node may use it. */
+  public StorageDefinition definition(StorageId id) throws IOException {
+    StorageConfig config = storages.config();
+    return config.storage(id).orElseThrow(() -> new Refused(config.absence(id)));
+  }
+
+  /** Prepares the storage on this node and defines it. A failure leaves no credentials behind. */
+  public void create(StorageId id, StorageType type, Settings settings) throws IOException {
+    Section section = changed(type, Section.of(type.name(), id.value()), settings);
+    for (String key : type.needed()) {
+      if (section.get(key).isEmpty()) {
+        throw Refused.parameter(key, "a storage of type '" + type.name() + "' needs it");
+      }
+    }
+    if (section.get("content").isEmpty()) {
+      section = section.with("content", type.content().getFirst());
+    }
+    StorageDefinition fresh = StorageDefinition.of(section);
+    requireNew(id);
+    boolean defined = false;
+    try {
+      storeSecrets(settings, fresh);
+      storages.prepare(fresh);
+      Section written = section;
+      file.edit(
+          Optional.empty(),
+          config -> {
+            if (config.section(id.value()).isPresent()) {
+              throw taken(id);
+            }
+            return config.with(written);
+          });
+      defined = true;
+    } finally {
+      if (!defined && storages.config().storage(id).isEmpty()) {
+        file.forget(id);
+      }
+    }
+  }
+
+  private void requireNew(StorageId id) throws IOException {
+    // Every cluster has 'local', also without a line in the file.
+    if (storages.config().storage(id).filter(one -> !one.options().isEmpty()).isPresent()) {
+      throw taken(id);
+    }
+  }
+
+  private static Refused taken(StorageId id) {
+    return new Refused("storage ID '" + id + "' already defined");
+  }
+
+  private Section changed(StorageType type, Section section, Settings settings) {
+    Section changed = section;
+    for (Map.Entry<String, String> given : settings.options().entrySet()) {
+      String key = given.getKey();
+      String value = unmasking.toStore(key, given.getValue(), section.get(key));
+      type.refusal(key, value)
+          .ifPresent(
+              why -> {
+                throw Refused.parameter(key, why);
+              });
+      if (key.equals("prune-backups")) {
+        var readable = Retention.parse(value);
+      }
+      changed = value.isEmpty() ? changed.without(key) : changed.with(key, value);
+    }
+    return changed;
+  }
+
+  private void storeSecrets(Settings settings, StorageDefinition storage) throws IOException {
+    if (settings.password().isPresent()) {
+      if (!storage.type().equals("cifs") || storage.option("username").isEmpty()) {
+        throw Refused.parameter("password", "It goes with a 'username' of type cifs.");
+      }
+      String password = settings.password().get().reveal();
+      if (password.chars().anyMatch(Character::isISOControl)) {
+        throw Refused.parameter("password", "It has to be one line.");
+      }
+      file.password(storage.id(), storage.option("username").get(), password);
+    }
+    if (settings.keyring().isPresent()) {
+      String ending =
+          switch (storage.type()) {
+            case "rbd" -> ".keyring";
+            case "cephfs" -> ".secret";
+            default -> throw Refused.parameter("keyring", "It goes with rbd and cephfs.");
+          };
+      file.cephKey(storage.id(), ending, settings.keyring().get().reveal());
+    }
+  }
+
+  /**
+   * Changes a storage.
+   *
+   * @param delete options to remove before the settings are applied
+   * @param digest the digest that storage.cfg must have, if any
+   */
+  public void update(
+      StorageDefinition storage, Settings settings, List<String> delete, Optional<String> digest)
+      throws IOException {
+    StorageType type = StorageType.defined(storage.type());
+    file.edit(
+        digest,
+        config -> {
+          Section section =
+              config
+                  .section(storage.id().value())
+                  .orElseGet(
+                      () ->
+                          Section.of(type.name(), storage.id().value())
+                              .with("path", storage.path()));
+          for (String key : delete) {
+            if (type.needed().contains(key) || StorageType.isFixed(key)) {
+              throw Refused.parameter("delete", "'" + key + "' says which storage it is.");
+            }
+            section = section.without(key);
+          }
+          section = changed(type, section, settings);
+          var readable = StorageDefinition.of(section);
+          return config.with(section);
+        });
+    storeSecrets(settings, definition(storage.id()));
+  }
+
+  /** Removes the definition and the credentials. The volumes stay. */
+  public void remove(StorageId id) throws IOException {
+    file.edit(
+        Optional.empty(),
+        config -> {
+          if (config.section(id.value()).isEmpty()) {
+            throw new InvalidInput(
+                "storage '"
+                    + id
+                    + "' is there without a line in storage.cfg: disable it instead,"
+                    + " with 'pvesm set "
+                    + id
+                    + " --disable 1'");
+          }
+          return config.without(id.value());
+        });
+    file.forget(id);
+  }
+}

@@ -1,0 +1,3 @@
+/** Editing storage.cfg, and the credentials of storages. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.storage.config;

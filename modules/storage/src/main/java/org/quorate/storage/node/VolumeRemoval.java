@@ -1,0 +1,69 @@
+package org.quorate.storage.node;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.VolumeId;
+
+/** Removes a disk or file on an administrator's request, unless a guest uses it. */
+public final class VolumeRemoval {
+  private final Storages storages;
+  private final VolumeUses uses;
+
+  public VolumeRemoval(Storages storages, VolumeUses uses) {
+    this.storages = storages;
+    this.uses = uses;
+  }
+
+  /**
+   * Refuses a volume that is missing, protected or in use.
+   *
+   * @param force also accept a stale copy of another node's local disk
+   */
+  public void check(VolumeId volume, boolean force) throws IOException {
+    boolean file = DirectoryLayout.content(volume).isPresent();
+    if (!file && !storages.definition(volume.storage()).holdsVolumes()) {
+      storages.requireImages(volume.storage());
+    }
+    if (!isThere(volume, file)) {
+      throw new Refused("volume '" + volume + "' does not exist");
+    }
+    Optional<VmId> user = uses.user(volume);
+    if (user.isPresent() && (file || !storages.usage().of(volume).isEmpty())) {
+      throw new Refused(
+          "'%s' is a disk of VM %s: remove it there, with 'qm disk unlink %s --idlist DISK --force'"
+              .formatted(volume, user.get(), user.get()));
+    }
+    if (user.isPresent() && !force) {
+      throw new Refused(
+          ("'%s' is a disk of VM %s on another node. If this is its replica, use 'pvesr delete'."
+                  + " If it is a stale copy, and the nodes do not share this storage, add --force 1")
+              .formatted(volume, user.get()));
+    }
+    if (file) {
+      storages.files(volume.storage()).requireRemovable(volume);
+    } else {
+      storages.requireFreeable(volume);
+    }
+  }
+
+  /** Removes a volume that {@link #check} has accepted. */
+  public void remove(VolumeId volume, Progress log) throws IOException, InterruptedException {
+    if (DirectoryLayout.content(volume).isPresent()) {
+      storages.files(volume.storage()).delete(volume);
+    } else {
+      storages.free(volume);
+    }
+    log.line("Removed volume '" + volume + "'");
+  }
+
+  private boolean isThere(VolumeId volume, boolean file) throws IOException {
+    if (file) {
+      return storages.files(volume.storage()).find(volume).isPresent();
+    }
+    return storages.list(volume.storage()).stream().anyMatch(one -> one.id().isSameAs(volume));
+  }
+}

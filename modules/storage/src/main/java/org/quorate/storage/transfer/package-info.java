@@ -1,0 +1,3 @@
+/** Uploads, downloads and copies of ISO images, templates and import sources. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.storage.transfer;
