@@ -2,7 +2,7 @@ package org.quorate.api;
 
 import java.util.List;
 import java.util.Optional;
-import org.quorate.api.ha.HaRequests;
+import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;

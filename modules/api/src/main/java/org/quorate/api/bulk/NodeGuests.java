@@ -9,11 +9,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.quorate.api.ApiException;
-import org.quorate.api.ha.HaRequests;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.config.Startup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -321,7 +321,7 @@ public final class NodeGuests {
         log.line("VM " + vmid + " is left to HA and its shutdown policy");
       }
       return steered;
-    } catch (IOException | ApiException unknown) {
+    } catch (IOException | Refused unknown) {
       log.warn("VM " + vmid + ": whether it is under HA is not known: " + unknown.getMessage());
       return false;
     }

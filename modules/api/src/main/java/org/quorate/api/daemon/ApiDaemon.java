@@ -79,19 +79,6 @@ import org.quorate.api.cluster.witness.WitnessWatch;
 import org.quorate.api.console.Consoles;
 import org.quorate.api.console.TicketMethods;
 import org.quorate.api.disks.DiskMethods;
-import org.quorate.api.ha.ArmingTimer;
-import org.quorate.api.ha.CrmCommandMethods;
-import org.quorate.api.ha.CrmCommands;
-import org.quorate.api.ha.Evacuation;
-import org.quorate.api.ha.HaGroupMethods;
-import org.quorate.api.ha.HaInsightMethods;
-import org.quorate.api.ha.HaMethods;
-import org.quorate.api.ha.HaProbeMethods;
-import org.quorate.api.ha.HaResources;
-import org.quorate.api.ha.HaRuleMethods;
-import org.quorate.api.ha.HaSiteMethods;
-import org.quorate.api.ha.HaStartOrderMethods;
-import org.quorate.api.ha.WatchdogDrillMethods;
 import org.quorate.api.hardware.CpuModelMethods;
 import org.quorate.api.hardware.HardwareMethods;
 import org.quorate.api.hardware.HostDevices;
@@ -161,7 +148,6 @@ import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.ClusterShutdownMark;
-import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.metrics.query.GuestHistory;
 import org.quorate.metrics.query.MetricExport;
@@ -402,15 +388,12 @@ public final class ApiDaemon implements AutoCloseable {
             clusterFs,
             https::askAt,
             settings.run().resolve("quorate"));
-    HaResources haResources =
-        HaResources.of(settings.etcPve(), settings.run().resolve("quorate"), clusterFs, cluster);
+    HaWiring ha =
+        new HaWiring(
+            settings, clusterFs, cluster, new MigrationObstacles(guests.migrationConditions()));
     methods.add(new HistoryMethods(clusterFs, settings.node(), settings.etcPve()));
-    Evacuation evacuation =
-        new Evacuation(
-            haResources.files(), cluster, new MigrationObstacles(guests.migrationConditions()));
-    methods.add(new HaMethods(haResources, cluster, evacuation));
-    CrmCommands crmCommands = new CrmCommands(haResources, cluster, evacuation);
-    methods.add(new ConfigNotices(haResources.files()));
+
+    methods.add(new ConfigNotices(ha.files()));
     Place ceph =
         new Place(
             settings.node(),
@@ -426,18 +409,11 @@ public final class ApiDaemon implements AutoCloseable {
               ClusterInfo here = clusterFs.info();
               return !here.clustered() || here.quorate();
             });
-    methods.add(new CrmCommandMethods(crmCommands, new Safety(ceph)::withoutNode));
-    methods.add(new HaGroupMethods(haResources));
-    methods.add(new HaInsightMethods(haResources, cluster, InstantSource.system()));
-    methods.add(new HaRuleMethods(haResources));
-    methods.add(new HaProbeMethods(haResources, cluster));
-    methods.add(new HaStartOrderMethods(haResources));
-    methods.add(new HaSiteMethods(haResources, cluster));
-    methods.addAll(FenceWiring.methods(settings, haResources, clusterFs, cluster, this::asked));
+    methods.addAll(ha.methods(new Safety(ceph)::withoutNode, this::asked));
     methods.add(
         new QemuMethods(
             guests,
-            crmCommands,
+            ha.requests(),
             new Protection(settings.run().resolve("quorate"), SystemCalls::bootMs)::covers,
             configs::datacenterCfg,
             new GuestTraces(tree, fileLocks::hold)));
@@ -449,7 +425,7 @@ public final class ApiDaemon implements AutoCloseable {
             guests,
             storages,
             settings.node(),
-            vmid -> crmCommands.steered(new ServiceId("vm", vmid.toString())),
+            vmid -> ha.requests().steered(new ServiceId("vm", vmid.toString())),
             pool -> poolGuests(users, pool),
             () -> clusterName(cluster).orElse(""),
             clock,
@@ -486,13 +462,13 @@ public final class ApiDaemon implements AutoCloseable {
             (user, path) ->
                 users.active(user) ? users.decision().on(user, path).keySet() : Set.of()));
     NodeGuests nodeGuests =
-        new NodeGuests(guests, crmCommands, configs::datacenterCfg, new HaAbsence(programs));
+        new NodeGuests(guests, ha.requests(), configs::datacenterCfg, new HaAbsence(programs));
     methods.add(new BulkMethods(nodeGuests));
     Path haRun = settings.run().resolve("quorate");
     ClusterShutdownMark shutdownMark = new ClusterShutdownMark(haRun, SystemCalls::bootMs);
     methods.add(
         new ClusterShutdownMethods(nodeGuests, shutdownMark, cluster::info, tree, this::asked));
-    methods.add(new WatchdogDrillMethods(new DrillRequests(haRun, SystemCalls::bootMs)));
+
     methods.add(new ClusterBulkMethods(guests::everywhere, this::asked));
     Path nodeConfig = guestSettings.nodes().resolve(settings.node().value()).resolve("config");
     BootStart bootStart =
@@ -513,7 +489,7 @@ public final class ApiDaemon implements AutoCloseable {
     bootStart.begin(tasks);
     journal.start(scheduler);
     syncJobs.watch(scheduler, tasks);
-    ArmingTimer.watch(scheduler, crmCommands, () -> isFirst(cluster, settings.node()));
+    ha.scheduleRearming(scheduler, () -> isFirst(cluster, settings.node()));
     new BackupJobs(jobs, backups, guests, settings.node(), clock).watch(scheduler, tasks);
     new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
         .watch(scheduler, guests);

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
+import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 
 /**
@@ -87,7 +87,7 @@ public enum OptionView {
    * stored one. A changed one is refused, since the password could otherwise be sent to another
    * server by someone who does not know it.
    *
-   * @throws ApiException status 400 if the value has a mask and is not what was shown
+   * @throws Refused if the value has a mask and is not what was shown
    */
   public String toStore(String key, String sent, Optional<String> stored) {
     if (FREE_TEXT.contains(key) || !sent.contains(Secret.MASK)) {
@@ -97,7 +97,7 @@ public enum OptionView {
         .filter(value -> sent.equals(Secret.MASK) || sent.equals(redacted(key, value)))
         .orElseThrow(
             () ->
-                ApiException.parameter(
+                Refused.parameter(
                     key,
                     "the value contains the mask '%s' but differs from the stored value. Enter the password in place of the mask."
                         .formatted(Secret.MASK)));

@@ -13,6 +13,8 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ha.manage.commands.CrmCommands;
+import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.status.Disarm;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;

@@ -2,6 +2,7 @@ package org.quorate.api.ha;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Call;
@@ -12,8 +13,12 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.OptionView;
+import org.quorate.api.disclosure.Redaction;
 import org.quorate.fencing.agent.FenceOptions;
 import org.quorate.ha.fencing.device.FenceControl;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.fence.HaFenceDevices;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 
@@ -27,7 +32,7 @@ public final class HaFenceMethods implements MethodSet {
   private final HaFenceDevices devices;
 
   public HaFenceMethods(HaResources resources, FenceControl control) {
-    this.devices = new HaFenceDevices(resources, control);
+    this.devices = new HaFenceDevices(resources, control, new OptionMasking());
   }
 
   @Override
@@ -37,7 +42,7 @@ public final class HaFenceMethods implements MethodSet {
             DEVICES,
             "The fence devices, and the nodes that they switch off.",
             Parameters.none(),
-            call -> devices.list(call)),
+            call -> devices.list(options -> OptionView.FENCE_DEVICE.shown(call, options))),
         change(
             Verb.POST,
             DEVICES,
@@ -49,7 +54,7 @@ public final class HaFenceMethods implements MethodSet {
                     .required("agent", Type.text(64), AGENT)
                     .required("nodes", Type.LIST, NODES)),
             call -> {
-              devices.add(call.string("device"), wish(call));
+              devices.add(call.string("device"), update(call));
               return null;
             }),
         change(
@@ -61,7 +66,7 @@ public final class HaFenceMethods implements MethodSet {
                     .optional("agent", Type.text(64), AGENT)
                     .optional("nodes", Type.LIST, NODES)),
             call -> {
-              devices.change(call.path("device"), wish(call));
+              devices.change(call.path("device"), update(call));
               return null;
             }),
         change(
@@ -117,8 +122,8 @@ public final class HaFenceMethods implements MethodSet {
         .build();
   }
 
-  private static HaFenceDevices.Wish wish(Call call) {
-    return new HaFenceDevices.Wish(
+  private static HaFenceDevices.Update update(Call call) {
+    return new HaFenceDevices.Update(
         given(call, "agent"),
         given(call, "ip"),
         given(call, "username"),
@@ -129,5 +134,17 @@ public final class HaFenceMethods implements MethodSet {
 
   private static @Nullable String given(Call call, String parameter) {
     return call.optional(parameter).orElse(null);
+  }
+
+  private static final class OptionMasking implements HaFenceDevices.Masking {
+    @Override
+    public boolean isSecretName(String name) {
+      return Redaction.isSecretName(name);
+    }
+
+    @Override
+    public String toStore(String key, String sent, Optional<String> stored) {
+      return OptionView.FENCE_DEVICE.toStore(key, sent, stored);
+    }
   }
 }

@@ -11,6 +11,8 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ha.manage.config.HaGroups;
+import org.quorate.ha.manage.config.HaResources;
 
 /** {@code /cluster/ha/groups}: groups of nodes, older than rules and made rules by the manager. */
 public final class HaGroupMethods implements MethodSet {

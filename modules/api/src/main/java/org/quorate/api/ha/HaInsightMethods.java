@@ -9,12 +9,15 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.live.AdmissionControl;
+import org.quorate.ha.manage.report.HaInsights;
 import org.quorate.model.ServiceId;
 
 /** {@code /cluster/ha/quorate}: why guests are where they are, and what losses would mean. */
 public final class HaInsightMethods implements MethodSet {
   private final HaInsights insights;
-  private final HaAdmission admission;
+  private final AdmissionControl admission;
 
   public HaInsightMethods(HaResources resources, ClusterView cluster, InstantSource clock) {
     this.admission = resources.admission();

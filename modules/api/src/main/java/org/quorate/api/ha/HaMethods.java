@@ -3,7 +3,6 @@ package org.quorate.api.ha;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +16,12 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.LedgerFile;
-import org.quorate.model.InvalidInput;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.ha.manage.report.HaRecords;
+import org.quorate.ha.manage.report.HaStatus;
 import org.quorate.model.ServiceId;
 
 /** {@code /cluster/ha}: resources, status, and the ledger of lost nodes. */
@@ -83,12 +83,12 @@ public final class HaMethods implements MethodSet {
             "/status/manager_status",
             "The master's and the nodes' own records.",
             Parameters.none(),
-            call -> records()),
+            call -> HaRecords.status(files, cluster.info())),
         HaMethod.read(
             "/ledger",
             "What is known about lost nodes, and why they are held dead.",
             Parameters.none(),
-            call -> ledgers()));
+            call -> HaRecords.ledgers(files, cluster.info())));
   }
 
   private static Parameters creation() {
@@ -170,56 +170,7 @@ public final class HaMethods implements MethodSet {
   }
 
   private Object status(Call call) throws IOException, InterruptedException {
-    List<Map<String, Object>> rows =
-        new HaStatus(
-                files,
-                cluster.info(),
-                cluster::published,
-                evacuation,
-                new Downtimes(files, cluster, Instant.now()),
-                Instant.now(),
-                ZoneId.systemDefault())
-            .rows();
-    if (!files.resources().managed().isEmpty()) {
-      rows.add(
-          HaStatus.row(
-              "capacity", "capacity", cluster.info().node(), resources.admission().status()));
-    }
-    return rows;
-  }
-
-  private Object records() throws IOException {
-    Map<String, Object> records = new LinkedHashMap<>();
-    records.put("manager_status", HaRecords.manager(files.managerStatus()));
-    records.put(
-        "quorum",
-        Map.of(
-            "node",
-            cluster.info().node().value(),
-            "quorate",
-            cluster.info().quorate() ? "1" : "0"));
-    Map<String, Object> lrms = new LinkedHashMap<>();
-    for (ClusterNode node : cluster.info().nodes()) {
-      try {
-        files
-            .lrmStatus(node.name())
-            .ifPresent(lrm -> lrms.put(node.name().value(), HaRecords.lrm(lrm)));
-      } catch (InvalidInput broken) {
-        lrms.put(node.name().value(), Map.of());
-      }
-    }
-    records.put("lrm_status", lrms);
-    return records;
-  }
-
-  private Object ledgers() throws IOException {
-    List<Object> rows = new ArrayList<>();
-    for (ClusterNode node : cluster.info().nodes()) {
-      LedgerFile file = files.ledger(node.name());
-      if (!file.open().isEmpty() || !file.history().isEmpty()) {
-        rows.add(HaRecords.ledger(file, node.member()));
-      }
-    }
-    return rows;
+    return new HaStatus(resources, cluster, evacuation, Instant.now(), ZoneId.systemDefault())
+        .rows();
   }
 }

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -11,7 +12,10 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.disclosure.ProbeView;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.manage.config.HaProbes;
+import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.model.ServiceId;
 
@@ -31,14 +35,18 @@ public final class HaProbeMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     return List.of(
-        HaMethod.read(PROBES, "The guests' health probes.", Parameters.none(), probes::list),
+        HaMethod.read(
+            PROBES,
+            "The guests' health probes.",
+            Parameters.none(),
+            call -> probes.list(mask(call))),
         HaMethod.write(
             Verb.POST, PROBES, "Watch over a guest by a probe.", creation(), this::create),
         HaMethod.read(
             PROBE,
             "One guest's health probe.",
             Parameters.none(),
-            call -> probes.one(call, ServiceId.parse(call.path("sid")))),
+            call -> probes.one(mask(call), ServiceId.parse(call.path("sid")))),
         HaMethod.write(Verb.PUT, PROBE, "Change a guest's probe.", update(), this::change),
         HaMethod.write(
             Verb.DELETE, PROBE, "Watch a guest no more.", Parameters.none(), this::remove));
@@ -108,5 +116,9 @@ public final class HaProbeMethods implements MethodSet {
   private @Nullable Object remove(Call call) {
     probes.remove(ServiceId.parse(call.path("sid")));
     return null;
+  }
+
+  private static UnaryOperator<String> mask(Call call) {
+    return text -> ProbeView.text(call, text);
   }
 }

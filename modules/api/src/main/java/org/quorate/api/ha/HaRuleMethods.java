@@ -13,6 +13,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.config.HaRules;
 
 /** {@code /cluster/ha/rules}: which nodes services prefer, which stay together or apart. */
 public final class HaRuleMethods implements MethodSet {

@@ -1,13 +1,7 @@
 package org.quorate.api.ha;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -15,21 +9,21 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ProbeView;
-import org.quorate.ha.order.OrderFile;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.config.HaStartOrder;
 import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.ha.rules.Lists;
-import org.quorate.model.config.FileNotice;
 
 /** {@code /cluster/ha/quorate/order}: which resources start after others are ready. */
 public final class HaStartOrderMethods implements MethodSet {
   private static final String ORDER = "/quorate/order";
   private static final String RULE = ORDER + "/{rule}";
 
-  private final HaResources resources;
+  private final HaStartOrder order;
 
   public HaStartOrderMethods(HaResources resources) {
-    this.resources = resources;
+    this.order = new HaStartOrder(resources);
   }
 
   @Override
@@ -39,7 +33,7 @@ public final class HaStartOrderMethods implements MethodSet {
             ORDER,
             "The start order, and why some of it has no effect.",
             Parameters.none(),
-            this::list),
+            call -> order.list(text -> ProbeView.text(call, text))),
         HaMethod.write(
             Verb.POST,
             ORDER,
@@ -67,38 +61,6 @@ public final class HaStartOrderMethods implements MethodSet {
             this::remove));
   }
 
-  private List<Map<String, Object>> list(Call call) throws IOException {
-    OrderFile file = file();
-    List<Map<String, Object>> rows = new ArrayList<>();
-    for (OrderRule rule : file.all()) {
-      Map<String, Object> row = new LinkedHashMap<>();
-      row.put("rule", rule.id());
-      row.put("resources", text(rule.resources()));
-      row.put("after", text(rule.after()));
-      row.put("ready", ProbeView.text(call, rule.ready().text()));
-      row.put("timeout", rule.timeoutSeconds());
-      if (!file.rules().contains(rule)) {
-        row.put("problem", rule.disabled() ? "disabled" : problems(file));
-      }
-      rows.add(row);
-    }
-    return rows;
-  }
-
-  private static String problems(OrderFile file) {
-    return file.problems().stream().map(FileNotice::toString).collect(Collectors.joining("; "));
-  }
-
-  private static String text(Iterable<?> services) {
-    List<String> names = new ArrayList<>();
-    services.forEach(service -> names.add(service.toString()));
-    return names.stream().collect(Collectors.joining(","));
-  }
-
-  private OrderFile file() throws IOException {
-    return OrderFile.parse(resources.files().tree().read(OrderFile.PATH).orElse(""));
-  }
-
   private @Nullable Object add(Call call) {
     OrderRule rule =
         new OrderRule(
@@ -111,32 +73,12 @@ public final class HaStartOrderMethods implements MethodSet {
                 .orElse(OrderRule.TIMEOUT_DEFAULT_SECONDS),
             false,
             call.optional("comment").orElse(null));
-    rule.resources().forEach(resources::refuseUnmanaged);
-    rule.after().forEach(resources::refuseUnmanaged);
-    resources
-        .edits()
-        .order(
-            file -> {
-              if (file.all().stream().anyMatch(other -> other.id().equals(rule.id()))) {
-                throw ApiException.failed(
-                    "there is a start order '" + rule.id() + "' already: remove it first");
-              }
-              return file.with(rule);
-            });
+    order.add(rule);
     return null;
   }
 
   private @Nullable Object remove(Call call) {
-    String id = call.path("rule");
-    resources
-        .edits()
-        .order(
-            file -> {
-              if (!file.has(id)) {
-                throw ApiException.failed("there is no start order '" + id + "'");
-              }
-              return file.without(id);
-            });
+    order.remove(call.path("rule"));
     return null;
   }
 }

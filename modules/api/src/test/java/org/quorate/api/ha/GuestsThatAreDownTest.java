@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
 import org.quorate.ha.forecast.ForecastText;
+import org.quorate.ha.manage.live.AdmissionControl;
 
 /** What the status, the explanation and the forecast say of an HA guest that does not run. */
 class GuestsThatAreDownTest extends HaStory {
@@ -109,7 +110,8 @@ class GuestsThatAreDownTest extends HaStory {
   @Test
   void theCapacityIsNotThatOfAnEarlierStatus() throws Exception {
     AtomicLong nowNs = new AtomicLong();
-    HaAdmission admission = new HaAdmission(resources.files(), cluster(), nowNs::get, MINUTE);
+    AdmissionControl admission =
+        new AdmissionControl(resources.files(), cluster(), nowNs::get, MINUTE);
     assertThat(admission.status()).startsWith("any 1 node may be lost");
     write(GUEST, "virtio0: local:100/vm-100-disk-0.raw\n");
     assertThat(admission.status()).as("kept for a while").startsWith("any 1 node may be lost");
@@ -120,7 +122,8 @@ class GuestsThatAreDownTest extends HaStory {
   @Test
   void aCapacityThatCannotBeRenewedInTimeHasItsAge() throws Exception {
     AtomicLong nowNs = new AtomicLong();
-    HaAdmission admission = new HaAdmission(resources.files(), cluster(), nowNs::get, MINUTE);
+    AdmissionControl admission =
+        new AdmissionControl(resources.files(), cluster(), nowNs::get, MINUTE);
     assertThat(admission.status()).startsWith("any 1 node may be lost");
     write("ha/manager_status", "{");
     nowNs.addAndGet(MINUTE.toNanos());

@@ -27,7 +27,6 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.OnBehalf;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
-import org.quorate.api.fencing.FencingMethods;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -39,6 +38,9 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.LockStore;
+import org.quorate.ha.manage.commands.CrmCommands;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.tree.Tree;
@@ -111,7 +113,7 @@ abstract class HaStory {
                     (node, call) -> watchdogs.starve(node, call),
                     Duration.ZERO,
                     (user, line) -> audit.add(user + " " + line)),
-                new HaSiteMethods(resources, cluster()),
+                new HaSiteMethods(resources),
                 new HaRuleMethods(resources)),
             user -> Optional.of((path, privilege) -> false));
     api =

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 
 /** An order that a replicated guest cannot follow is refused before it is queued. */
@@ -66,7 +66,7 @@ class ReplicatedGuestOrdersTest extends HaStory {
     write(CONFIG, DISK + "\n[before]\n" + DISK);
     refused(Verb.POST, RESOURCES + "/vm:100/migrate", Map.of("node", "node2"), "qm delsnapshot");
     assertThatThrownBy(() -> commands.move(ServiceId.parse("vm:100"), new NodeName("node2")))
-        .isInstanceOf(ApiException.class)
+        .isInstanceOf(Refused.class)
         .hasMessageContaining("snapshots (before)");
     assertThat(directory.resolve("ha/crm_commands")).doesNotExist();
   }

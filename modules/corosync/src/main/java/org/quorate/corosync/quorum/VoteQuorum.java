@@ -106,4 +106,16 @@ public final class VoteQuorum implements AutoCloseable {
         info.get(JAVA_INT, 32),
         info.getString(INFO_NAME_AT));
   }
+
+  /** Whether the quorum device gives the node its votes; false if Corosync does not answer. */
+  public static boolean hasDeviceVote(int nodeId) {
+    try (VoteQuorum corosync = connect()) {
+      return corosync
+          .info(nodeId)
+          .filter(votes -> votes.has(VoteFlag.DEVICE_CAST_VOTE))
+          .isPresent();
+    } catch (CorosyncUnavailable unknown) {
+      return false;
+    }
+  }
 }

@@ -10,7 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.ha.LockName;
+import org.quorate.model.tree.Tree;
 
 /**
  * The lock under which files of the cluster are edited: a directory in {@code priv/lock} against
@@ -96,5 +98,16 @@ public final class EditLock {
               + " s, or this node has no quorum: try again");
     }
     Thread.sleep(RETRY);
+  }
+
+  /**
+   * The lock of the HA configuration in {@code /etc/pve}.
+   *
+   * @param run {@code /run/quorate}
+   */
+  public static EditLock of(Tree tree, ClusterDaemon clusterFs, Path run) {
+    return new EditLock(
+        new ClusterLocks(new EtcPveLocks(tree, clusterFs), System::nanoTime),
+        run.resolve(LOCAL_FILE));
   }
 }

@@ -1,0 +1,144 @@
+package org.quorate.api.daemon;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Request;
+import org.quorate.api.Verb;
+import org.quorate.api.ha.CrmCommandMethods;
+import org.quorate.api.ha.FencingMethods;
+import org.quorate.api.ha.HaFenceMethods;
+import org.quorate.api.ha.HaGroupMethods;
+import org.quorate.api.ha.HaInsightMethods;
+import org.quorate.api.ha.HaMethods;
+import org.quorate.api.ha.HaProbeMethods;
+import org.quorate.api.ha.HaRuleMethods;
+import org.quorate.api.ha.HaSiteMethods;
+import org.quorate.api.ha.HaStartOrderMethods;
+import org.quorate.api.ha.WatchdogDrillMethods;
+import org.quorate.clusterfs.client.ClusterDaemon;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.fencing.agent.AgentRunner;
+import org.quorate.fencing.kernel.SystemCalls;
+import org.quorate.ha.fencing.device.FenceControl;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.locks.EtcPveLocks;
+import org.quorate.ha.manage.commands.CrmCommands;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.fence.FenceAuditLog;
+import org.quorate.ha.manage.fence.PowerCommands;
+import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.ha.watchdog.DrillRequests;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds the daemon's HA management: configuration, commands, status and fence devices. */
+final class HaWiring {
+  private static final Logger LOG = LoggerFactory.getLogger(HaWiring.class);
+  private static final Duration REARM_CHECK = Duration.ofSeconds(10);
+
+  private final ApiSettings settings;
+  private final Path run;
+  private final ClusterDaemon clusterFs;
+  private final ClusterView cluster;
+  private final HaResources resources;
+  private final Evacuation evacuation;
+  private final CrmCommands commands;
+
+  HaWiring(
+      ApiSettings settings,
+      ClusterDaemon clusterFs,
+      ClusterView cluster,
+      Evacuation.Obstacles obstacles) {
+    this.settings = settings;
+    this.run = settings.run().resolve("quorate");
+    this.clusterFs = clusterFs;
+    this.cluster = cluster;
+    this.resources = HaResources.of(settings.etcPve(), run, clusterFs, cluster);
+    this.evacuation = new Evacuation(resources.files(), cluster, obstacles);
+    this.commands = new CrmCommands(resources, cluster, evacuation);
+  }
+
+  HaFiles files() {
+    return resources.files();
+  }
+
+  HaRequests requests() {
+    return commands;
+  }
+
+  /**
+   * @param api sends a request to the node that it names
+   */
+  List<MethodSet> methods(
+      CrmCommandMethods.DisksOfNode disks, Function<Request, @Nullable Object> api) {
+    BiConsumer<UserId, String> log = new FenceAuditLog(clusterFs);
+    FenceControl control =
+        FenceControl.of(
+            resources.files(),
+            new EtcPveLocks(resources.files().tree(), clusterFs),
+            this::info,
+            new AgentRunner(AgentRunner.PROGRAMS, settings.etcPve().resolve("priv"), run)::start,
+            run,
+            Duration.ZERO,
+            line -> log.accept(UserId.ROOT, line));
+    FencingMethods.Watchdogs watchdogs =
+        (node, call) -> {
+          String path = "/nodes/" + node + "/quorate/watchdog-drill";
+          Object armed = api.apply(new Request(Verb.POST, path, Map.of(), call.onward()));
+          return Objects.requireNonNullElse(armed, Map.of());
+        };
+
+    return List.of(
+        new HaMethods(resources, cluster, evacuation),
+        new CrmCommandMethods(commands, disks),
+        new HaGroupMethods(resources),
+        new HaInsightMethods(resources, cluster, InstantSource.system()),
+        new HaRuleMethods(resources),
+        new HaProbeMethods(resources, cluster),
+        new HaStartOrderMethods(resources),
+        new HaSiteMethods(resources),
+        new HaFenceMethods(resources, control),
+        new FencingMethods(control, cluster, watchdogs, PowerCommands.OFF_TIME, log),
+        new WatchdogDrillMethods(new DrillRequests(run, SystemCalls::bootMs)));
+  }
+
+  /**
+   * Arms HA when the time for which it was disarmed is over.
+   *
+   * @param mine whether it is this node that does it now; one suffices
+   */
+  void scheduleRearming(Scheduler scheduler, BooleanSupplier mine) {
+    scheduler.after(
+        "ha-rearm",
+        REARM_CHECK,
+        REARM_CHECK,
+        () -> {
+          if (mine.getAsBoolean() && commands.armIfDue()) {
+            LOG.info("HA is armed again: the time for which it was disarmed is over");
+          }
+        });
+  }
+
+  private Optional<ClusterInfo> info() {
+    try {
+      return Optional.of(cluster.info());
+    } catch (Refused away) {
+      return Optional.empty();
+    }
+  }
+}

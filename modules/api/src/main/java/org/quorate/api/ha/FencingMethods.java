@@ -1,0 +1,198 @@
+package org.quorate.api.ha;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.Handler;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.corosync.quorum.VoteQuorum;
+import org.quorate.ha.fencing.device.FenceControl;
+import org.quorate.ha.manage.fence.FenceDeviceReports;
+import org.quorate.ha.manage.fence.PowerCommands;
+import org.quorate.ha.watchdog.DrillRequests;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+
+/**
+ * {@code /cluster/ha/quorate/fencing}: a node's power. The node that is asked runs the agents, as
+ * the node in question may be down; it answers when the work is done.
+ */
+public final class FencingMethods implements MethodSet {
+
+  private static final String ROOT = "/cluster/ha/quorate/fencing";
+  private static final Permission CONSOLE = Permission.on("/", "Sys.Console");
+  private static final Permission POWER =
+      CONSOLE.and(Permission.on("/nodes/{node}", "Sys.PowerMgmt"));
+  private static final Parameters FORCE =
+      Parameters.builder()
+          .optional("force", Type.BOOLEAN, "Also if guests run there or quorum would be lost")
+          .build();
+
+  /** Makes a node stop feeding its watchdog. */
+  @FunctionalInterface
+  public interface Watchdogs {
+    /**
+     * @return the answer of {@code POST /nodes/{node}/quorate/watchdog-drill}
+     * @throws ApiException when the node refuses
+     */
+    Object starve(NodeName node, Call call);
+  }
+
+  @FunctionalInterface
+  private interface Action {
+    Object on(NodeName node, Call call) throws IOException, InterruptedException;
+  }
+
+  private final ClusterView cluster;
+  private final FenceDeviceReports reports;
+  private final PowerCommands power;
+  private final Watchdogs watchdogs;
+  private final BiConsumer<UserId, String> auditLog;
+
+  /**
+   * @param offTime how long a power cycle leaves the node off; see {@link PowerCommands#OFF_TIME}
+   * @param auditLog writes a user's line into the cluster log
+   */
+  public FencingMethods(
+      FenceControl control,
+      ClusterView cluster,
+      Watchdogs watchdogs,
+      Duration offTime,
+      BiConsumer<UserId, String> auditLog) {
+    this.cluster = cluster;
+    this.reports = new FenceDeviceReports(control);
+    this.power = new PowerCommands(control, cluster, VoteQuorum::hasDeviceVote, offTime);
+    this.watchdogs = watchdogs;
+    this.auditLog = auditLog;
+  }
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.GET,
+            ROOT,
+            "List each node's power switches, and whether they are verified.",
+            Parameters.builder().optional("node", Type.text(64), "Only this node").build(),
+            Permission.on("/", "Sys.Audit"),
+            call -> reports.list(nodes(call))),
+        new Method(
+            Verb.GET,
+            ROOT + "/{node}/status",
+            "Ask a node's fence devices for its power.",
+            Parameters.none(),
+            CONSOLE,
+            handler((node, call) -> reports.status(node))),
+        new Method(
+            Verb.POST,
+            ROOT + "/{node}/test",
+            "Check a node's fence devices and record the result; nothing is switched.",
+            Parameters.none(),
+            CONSOLE,
+            handler((node, call) -> reports.test(node))),
+        audited(
+            "on", "Switch a node on.", Parameters.none(), POWER, (node, call) -> power.on(node)),
+        audited("off", "Cut a node's power, without a shutdown.", FORCE, POWER, this::off),
+        audited("cycle", "Cut a node's power and switch it on again.", FORCE, POWER, this::cycle),
+        audited(
+            "confirm",
+            "Confirm that a lost node is powered off, so that its guests are recovered.",
+            Parameters.none(),
+            POWER,
+            (node, call) -> power.confirm(node, call.user())),
+        audited(
+            "drill",
+            "Let the fence device or the watchdog of an empty node fire once, and measure it.",
+            Parameters.builder()
+                .optional("watchdog", Type.BOOLEAN, "Test the watchdog instead of a fence device")
+                .optional("device", Type.text(64), "Test the priority that this device belongs to")
+                .build(),
+            Permission.rootOnly(),
+            this::drill));
+  }
+
+  private Object off(NodeName node, Call call) throws IOException, InterruptedException {
+    return power.off(node, call.user(), call.flag("force", false));
+  }
+
+  private Object cycle(NodeName node, Call call) throws IOException, InterruptedException {
+    return power.cycle(node, call.user(), call.flag("force", false));
+  }
+
+  private Object drill(NodeName node, Call call) throws IOException, InterruptedException {
+    return power.drill(
+        node,
+        call.user(),
+        call.flag("watchdog", false),
+        call.optional("device"),
+        target -> armed(watchdogs.starve(target, call)));
+  }
+
+  private static Optional<DrillRequests.Armed> armed(Object answer) {
+    return answer instanceof Map<?, ?> armed
+            && armed.get("reset-within-ms") instanceof Number withinMs
+        ? Optional.of(
+            new DrillRequests.Armed(String.valueOf(armed.get("watchdog")), withinMs.longValue()))
+        : Optional.empty();
+  }
+
+  /** The request is logged before it is carried out: afterwards there may be no quorum. */
+  private Method audited(
+      String name, String description, Parameters parameters, Permission rule, Action action) {
+    Action logged =
+        (node, call) -> {
+          String what =
+              "fence " + name + " " + node + (call.all().isEmpty() ? "" : " " + call.all());
+          auditLog.accept(call.user(), what + ": requested");
+          try {
+            Object answer = action.on(node, call);
+            auditLog.accept(call.user(), what + ": OK");
+            return answer;
+          } catch (IOException | ApiException | Refused failed) {
+            auditLog.accept(call.user(), what + ": " + failed.getMessage());
+            throw failed;
+          }
+        };
+    return new Method(
+        Verb.POST, ROOT + "/{node}/" + name, description, parameters, rule, handler(logged));
+  }
+
+  private Handler handler(Action action) {
+    return call -> {
+      NodeName node = known(call.node());
+      try {
+        return action.on(node, call);
+      } catch (IOException failed) {
+        throw ApiException.failed(String.valueOf(failed.getMessage()));
+      } catch (InterruptedException stop) {
+        Thread.currentThread().interrupt();
+        throw ApiException.failed("interrupted: see 'quorate fence status " + node + "'");
+      }
+    };
+  }
+
+  private List<NodeName> nodes(Call call) {
+    Optional<NodeName> only = call.optional("node").map(NodeName::new).map(this::known);
+    return only.map(List::of)
+        .orElseGet(() -> cluster.info().nodes().stream().map(node -> node.name()).toList());
+  }
+
+  private NodeName known(NodeName node) {
+    if (cluster.info().node(node).isEmpty()) {
+      throw ApiException.failed("there is no node '" + node + "' in this cluster");
+    }
+    return node;
+  }
+}

@@ -1,0 +1,317 @@
+package org.quorate.ha.manage.commands;
+
+import static java.util.stream.Collectors.joining;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.files.ReplicaFiles;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.status.Disarm;
+import org.quorate.ha.status.LrmStatus;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.ServiceId;
+
+/**
+ * What people command the master to do: lines of its queue, refused while they cannot be obeyed.
+ */
+public final class CrmCommands implements HaRequests {
+  private final HaResources resources;
+  private final ClusterView cluster;
+  private final Evacuation evacuation;
+  private final RearmTimer timer;
+
+  public CrmCommands(HaResources resources, ClusterView cluster, Evacuation evacuation) {
+    this.evacuation = evacuation;
+    this.resources = resources;
+    this.cluster = cluster;
+    this.timer = new RearmTimer(resources.files(), InstantSource.system());
+  }
+
+  @Override
+  public boolean managed(ServiceId sid) {
+    return resources.managed(sid);
+  }
+
+  @Override
+  public void manage(ServiceId sid, boolean started) {
+    resources.add(sid, Map.of("state", started ? "started" : "stopped"));
+  }
+
+  @Override
+  public List<String> forget(ServiceId sid) throws IOException {
+    return resources.forget(sid);
+  }
+
+  @Override
+  public boolean steered(ServiceId sid) throws IOException {
+    ManagerStatus status = resources.files().managerStatus();
+    return managed(sid) && (!status.leavesAlone() || underWay(status.services().get(sid)));
+  }
+
+  @Override
+  public Optional<String> obstacle(ServiceId sid) throws IOException {
+    if (!managed(sid)) {
+      return Optional.empty();
+    }
+    NodeName self = cluster.info().node();
+    if (!cluster.info().quorate()) {
+      return Optional.of("node '" + self + "' has no quorum: see 'pvecm status'");
+    }
+    boolean known = resources.files().lrmStatus(self).filter(LrmStatus::unguarded).isPresent();
+    return known
+        ? Optional.empty()
+        : Optional.of(
+            "HA is disarmed, and quorate-ha of node '"
+                + self
+                + "' has not told the others that guests may run there: see 'systemctl status"
+                + " quorate-ha', and try again");
+  }
+
+  @Override
+  public void request(ServiceId sid, RequestedState state) {
+    resources.request(sid, state);
+  }
+
+  @Override
+  public void stop(ServiceId sid, int timeoutSeconds) throws IOException {
+    ServiceRecord record = resources.files().managerStatus().services().get(sid);
+    if (record != null && record.state() == ServiceState.STARTED) {
+      orderStop(sid, timeoutSeconds);
+    } else {
+      request(sid, RequestedState.STOPPED); // nothing runs that a time could be given to
+    }
+  }
+
+  @Override
+  public Optional<String> delay() throws IOException {
+    return Optional.ofNullable(resources.files().managerStatus().disarm())
+        .map(
+            disarm ->
+                "HA is disarmed in mode "
+                    + disarm.mode().text()
+                    + ": it waits for 'ha-manager crm-command arm-ha'");
+  }
+
+  @Override
+  public Optional<String> warning(NodeName target) throws IOException {
+    ManagerStatus status = resources.files().managerStatus();
+    boolean emptied =
+        status.node(target) == NodeState.MAINTENANCE
+            || status.maintenanceRequests().contains(target);
+    return emptied
+        ? Optional.of(
+            "node '"
+                + target
+                + "' is in maintenance, and a guest that is not under HA does not leave it by"
+                + " itself: move it away before the node goes down")
+        : Optional.empty();
+  }
+
+  @Override
+  public List<ServiceId> move(ServiceId sid, NodeName target) throws IOException {
+    MigrationImpact migration = order(sid, "migrate", target);
+    if (!migration.isFree()) {
+      throw new Refused(
+          sid
+              + " cannot move to '"
+              + target
+              + "': a rule keeps it apart from "
+              + migration.blockers().stream().map(ServiceId::toString).collect(joining(", "))
+              + " there");
+    }
+    return migration.followers();
+  }
+
+  /**
+   * Moves a service and those that stay with it.
+   *
+   * @param how migrate or relocate
+   */
+  public MigrationImpact order(ServiceId sid, String how, NodeName target) throws IOException {
+    ManagerStatus status = resources.files().managerStatus();
+    refuseUnlessSteered(sid, status);
+    resources.refuseUnknown(target, "node");
+    refuseUnlessReady(status, target);
+    MigrationImpact migration = MigrationImpact.of(sid, target, status, resources.rules());
+    refuseUnlessReplicated(migration, how);
+    List<String> obstacles =
+        how.equals("migrate") ? evacuation.liveMigrationObstacles(sid, target) : List.of();
+    if (!obstacles.isEmpty()) {
+      throw new Refused(
+          "cannot migrate %s to node '%s': %s"
+              .formatted(sid, target, String.join(", ", obstacles)));
+    }
+    if (migration.isFree()) {
+      resources.edits().queue(how + " " + sid + " " + target);
+    }
+    return migration;
+  }
+
+  /**
+   * Stops a service for good.
+   *
+   * @param timeoutSeconds it may take to shut down before it is stopped by force; 0 = by force
+   */
+  public void orderStop(ServiceId sid, int timeoutSeconds) throws IOException {
+    refuseUnlessSteered(sid, resources.files().managerStatus());
+    resources.edits().queue("stop " + sid + " " + timeoutSeconds);
+  }
+
+  /**
+   * Empties a node of its services, or lets them come back.
+   *
+   * @return guests that will not leave it by themselves
+   */
+  public List<Evacuation.Guest> maintenance(NodeName node, boolean enable) throws IOException {
+    resources.refuseUnknown(node, "node");
+    ManagerStatus status = resources.files().managerStatus();
+    if (enable && status.disarm() != null) {
+      throw new Refused(
+          "the HA manager is disarmed: 'ha-manager crm-command arm-ha' before maintenance");
+    }
+    if (enable && !isThere(node)) {
+      throw new Refused(
+          "node '" + node + "' is not online: only a running node can be emptied for maintenance");
+    }
+    List<Evacuation.Guest> staying =
+        enable
+            ? evacuation.left(node).stream().filter(Evacuation.Guest::stays).toList()
+            : List.of();
+    resources.edits().queue((enable ? "enable" : "disable") + "-node-maintenance " + node);
+    return staying;
+  }
+
+  /**
+   * Lets go of the watchdogs.
+   *
+   * @param wait after that HA is armed again by itself; empty = when somebody says so
+   */
+  public void disarm(Disarm.Mode mode, Optional<Duration> wait) throws IOException {
+    Disarm now = resources.files().managerStatus().disarm();
+    if (now != null && now.mode() != mode) {
+      throw new Refused(
+          "HA is disarmed in mode "
+              + now.mode().text()
+              + " already: 'ha-manager crm-command arm-ha' before another mode");
+    }
+    // First, so that HA is never disarmed for longer than was asked for.
+    if (wait.isPresent()) {
+      resources.files().tree().directories("ha");
+      timer.set(wait.get());
+    } else {
+      timer.clear();
+    }
+    resources.edits().queue("disarm-ha " + mode.text());
+  }
+
+  public void arm() throws IOException {
+    resources.edits().queue("arm-ha");
+    timer.clear();
+  }
+
+  /** Arms HA when the time is over for which it was disarmed. */
+  public boolean armIfDue() throws IOException {
+    boolean due = timer.isOver();
+    if (due) {
+      arm();
+    }
+    return due;
+  }
+
+  /** While an order would be lost or left undone, it is refused. */
+  private void refuseUnlessSteered(ServiceId sid, ManagerStatus status) {
+    resources.refuseUnmanaged(sid);
+    ServiceRecord record = status.services().get(sid);
+    if (status.leavesAlone() && !underWay(record)) {
+      throw new Refused(
+          "'"
+              + sid
+              + "' is not under HA management while HA is disarmed in mode ignore: use 'qm', or"
+              + " 'ha-manager crm-command arm-ha' first");
+    }
+    if (status.disarm() != null) {
+      throw new Refused(
+          "HA is disarmed in mode "
+              + status.disarm().mode().text()
+              + " and carries out no orders: 'ha-manager crm-command arm-ha' first");
+    }
+    resources.refuseInError(sid);
+    if (record != null && (underWay(record) || record.state() == ServiceState.FREEZE)) {
+      throw new Refused(
+          "'"
+              + sid
+              + "' is in state "
+              + record.state().text()
+              + ", which ends by itself: order it again afterwards, see 'ha-manager why "
+              + sid
+              + "'");
+    }
+  }
+
+  /** A guest with replicated disks moves only to a replica, and so do those that follow it. */
+  private void refuseUnlessReplicated(MigrationImpact migration, String how) throws IOException {
+    ReplicaPlaces replicas = new ReplicaFiles(resources.files()).read();
+    NodeName target = migration.target();
+    Optional<String> error = replicas.migrationError(migration.sid(), target);
+    for (ServiceId follower : migration.followers()) {
+      if (error.isEmpty()) {
+        error =
+            replicas
+                .migrationError(follower, target)
+                .map(
+                    why ->
+                        "a rule keeps it together with "
+                            + follower
+                            + ", which cannot follow: "
+                            + why);
+      }
+    }
+    if (error.isPresent()) {
+      throw new Refused(
+          "cannot %s %s to node '%s': %s".formatted(how, migration.sid(), target, error.get()));
+    }
+  }
+
+  private static boolean underWay(@Nullable ServiceRecord record) {
+    return record != null && record.state().isUnderWay();
+  }
+
+  private void refuseUnlessReady(ManagerStatus status, NodeName target) {
+    if (!isThere(target)) {
+      throw new Refused("node '" + target + "' is not online: choose one that 'pvecm nodes' shows");
+    }
+    NodeState state = status.nodes().getOrDefault(target, NodeState.ONLINE);
+    if (state == NodeState.MAINTENANCE || status.maintenanceRequests().contains(target)) {
+      throw new Refused(
+          "node '"
+              + target
+              + "' is in maintenance: 'ha-manager crm-command node-maintenance disable "
+              + target
+              + "' first");
+    }
+    if (state != NodeState.ONLINE) {
+      throw new Refused(
+          "node '" + target + "' is in state " + state.text() + ": see 'ha-manager status'");
+    }
+  }
+
+  private boolean isThere(NodeName node) {
+    return cluster.info().node(node).map(ClusterNode::online).orElse(false)
+        && cluster.info().node(node).map(ClusterNode::member).orElse(false);
+  }
+}

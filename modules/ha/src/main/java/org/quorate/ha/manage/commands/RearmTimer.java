@@ -1,0 +1,48 @@
+package org.quorate.ha.manage.commands;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.quorate.ha.files.HaFiles;
+
+/**
+ * When HA arms itself again after it was disarmed for a while. The time lies in {@code /etc/pve},
+ * so that it holds whichever node is there by then.
+ */
+public final class RearmTimer {
+
+  /** Holds seconds since 1970. */
+  private static final String FILE = "ha/quorate-arm-at";
+
+  private final HaFiles files;
+  private final InstantSource clock;
+
+  RearmTimer(HaFiles files, InstantSource clock) {
+    this.files = files;
+    this.clock = clock;
+  }
+
+  void set(Duration wait) throws IOException {
+    files.tree().write(FILE, clock.instant().plus(wait).getEpochSecond() + "\n");
+  }
+
+  void clear() throws IOException {
+    files.tree().remove(FILE);
+  }
+
+  /** Empty when nothing is planned; what cannot be read is overdue: HA is better armed. */
+  public static Optional<Instant> due(HaFiles files) throws IOException {
+    return files
+        .tree()
+        .read(FILE)
+        .map(text -> text.strip().matches("[0-9]{1,11}") ? Long.parseLong(text.strip()) : 0)
+        .map(Instant::ofEpochSecond);
+  }
+
+  /** Whether the time has come. */
+  boolean isOver() throws IOException {
+    return due(files).filter(time -> !time.isAfter(clock.instant())).isPresent();
+  }
+}

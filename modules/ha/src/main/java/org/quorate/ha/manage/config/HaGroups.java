@@ -1,0 +1,162 @@
+package org.quorate.ha.manage.config;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.ha.rules.GroupsFile;
+import org.quorate.ha.rules.Lists;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.TextDigest;
+
+/**
+ * {@code ha/groups.cfg}: the groups of nodes that were there before rules. They are edited until
+ * there are rules; the HA manager turns them into rules by itself.
+ */
+public final class HaGroups {
+  public static final String TYPE = "group";
+  private static final Set<String> FLAGS = Set.of("restricted", "nofailback");
+
+  private final HaResources resources;
+
+  public HaGroups(HaResources resources) {
+    this.resources = resources;
+  }
+
+  public List<Map<String, Object>> list() throws IOException {
+    SectionConfig config = resources.groupsConfig();
+    List<Map<String, Object>> rows = new ArrayList<>();
+    config.sections().forEach(section -> rows.add(row(section, config)));
+    return rows;
+  }
+
+  public Map<String, Object> one(String id) throws IOException {
+    SectionConfig config = resources.groupsConfig();
+    return row(find(config, id), config);
+  }
+
+  private static Map<String, Object> row(Section section, SectionConfig config) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("group", section.id());
+    row.put("type", section.type());
+    section
+        .properties()
+        .forEach(
+            (key, value) ->
+                row.put(
+                    key,
+                    FLAGS.contains(key) ? (section.flag(key, false) ? 1 : 0) : (Object) value));
+    row.put("digest", TextDigest.of(config.text()));
+    return row;
+  }
+
+  public void create(String id, Map<String, String> properties) {
+    resources
+        .edits()
+        .groups(
+            Optional.empty(),
+            config -> {
+              refuseOnceThereAreRules(id, properties.getOrDefault("nodes", "NODES"));
+              if (config.section(id).isPresent()) {
+                throw new Refused(
+                    "there is an HA group '"
+                        + id
+                        + "' already: use 'ha-manager groupset "
+                        + id
+                        + "'");
+              }
+              return config.with(checked(with(Section.of(TYPE, id), properties)));
+            });
+  }
+
+  public void change(
+      String id, Map<String, String> properties, List<String> delete, Optional<String> digest) {
+    resources
+        .edits()
+        .groups(
+            digest,
+            config -> {
+              refuseOnceThereAreRules(id, properties.getOrDefault("nodes", "NODES"));
+              Section section = with(find(config, id), properties);
+              for (String key : delete) {
+                if (properties.containsKey(key) || key.equals("nodes")) {
+                  throw Refused.parameter("delete", "'" + key + "' cannot be set back here");
+                }
+                section = section.without(key);
+              }
+              return config.with(checked(section));
+            });
+  }
+
+  public void remove(String id) {
+    resources
+        .edits()
+        .groups(
+            Optional.empty(),
+            config -> {
+              find(config, id);
+              List<String> users =
+                  resources.files().resourcesConfig().sections().stream()
+                      .filter(section -> section.get(TYPE).filter(id::equals).isPresent())
+                      .map(section -> section.type() + ":" + section.id())
+                      .toList();
+              if (!users.isEmpty()) {
+                throw new Refused(
+                    "HA group '"
+                        + id
+                        + "' is used by "
+                        + String.join(", ", users)
+                        + ": take it from them with 'ha-manager set "
+                        + users.getFirst()
+                        + " --delete group' first");
+              }
+              return config.without(id);
+            });
+  }
+
+  /** Groups are of the time before rules: where there are rules, there are no new groups. */
+  private void refuseOnceThereAreRules(String id, String nodes) throws IOException {
+    if (resources.groupsAreRules()) {
+      throw new Refused(
+          "the HA groups of this cluster have been migrated to rules: use 'ha-manager rules add"
+              + " node-affinity "
+              + id
+              + " --resources vm:ID --nodes "
+              + nodes
+              + "'");
+    }
+  }
+
+  private static Section find(SectionConfig config, String id) {
+    return config
+        .section(id)
+        .filter(section -> section.type().equals(TYPE))
+        .orElseThrow(() -> new Refused("there is no HA group '" + id + "'"));
+  }
+
+  private static Section with(Section section, Map<String, String> properties) {
+    Section changed = section;
+    for (Map.Entry<String, String> property : properties.entrySet()) {
+      changed = changed.with(property.getKey(), property.getValue());
+    }
+    return changed;
+  }
+
+  /** The section, if the manager can read it and its nodes exist. */
+  private Section checked(Section section) {
+    GroupsFile read = GroupsFile.parse(SectionConfig.empty().with(section).text());
+    if (!read.problems().isEmpty()) {
+      throw Refused.parameter("nodes", read.problems().getFirst().reason());
+    }
+    for (NodeName node : Lists.nodes(section.get("nodes").orElse("")).keySet()) {
+      resources.refuseUnknown(node, "nodes");
+    }
+    return section;
+  }
+}

@@ -1,0 +1,140 @@
+package org.quorate.ha.manage.config;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.manage.live.ProbeResults;
+import org.quorate.ha.probe.ProbesFile;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.ServiceId;
+import org.quorate.model.config.Section;
+import org.quorate.model.tree.TextDigest;
+
+/** {@code ha/quorate-probes.cfg} as administrators read and change it, with what the probes see. */
+public final class HaProbes {
+  private final HaResources resources;
+  private final ClusterView cluster;
+
+  public HaProbes(HaResources resources, ClusterView cluster) {
+    this.resources = resources;
+    this.cluster = cluster;
+  }
+
+  /**
+   * @param mask hides what the caller may not see of a probe's URL
+   */
+  public List<Map<String, Object>> list(UnaryOperator<String> mask) throws IOException {
+    ProbesFile file = resources.files().probes();
+    Map<ServiceId, ProbeResults.Seen> seen = ProbeResults.seen(cluster);
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (Section section : file.sections()) {
+      rows.add(row(mask, section, file, seen));
+    }
+    return rows;
+  }
+
+  public Map<String, Object> one(UnaryOperator<String> mask, ServiceId sid) throws IOException {
+    ProbesFile file = resources.files().probes();
+    return row(mask, find(file, sid), file, ProbeResults.seen(cluster));
+  }
+
+  private static Map<String, Object> row(
+      UnaryOperator<String> mask,
+      Section section,
+      ProbesFile file,
+      Map<ServiceId, ProbeResults.Seen> seen) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("sid", section.id());
+    row.put("type", section.type());
+    section
+        .properties()
+        .forEach(
+            (key, value) ->
+                row.put(
+                    key, value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : mask.apply(value)));
+    file.problem(section.id()).ifPresent(problem -> row.put("problem", problem));
+    for (Map.Entry<ServiceId, ProbeResults.Seen> entry : seen.entrySet()) {
+      if (entry.getKey().toString().equals(section.id())) {
+        row.put("node", entry.getValue().node().value());
+        row.put("health", entry.getValue().guest().sentence(Instant.now().getEpochSecond()));
+      }
+    }
+    row.put("digest", TextDigest.of(file.text()));
+    return row;
+  }
+
+  public void add(ServiceId sid, Map<String, String> properties) {
+    resources
+        .edits()
+        .probes(
+            Optional.empty(),
+            file -> {
+              if (file.section(sid).isPresent()) {
+                throw new Refused(
+                    "'" + sid + "' has a probe already: use 'ha-manager probe set " + sid + "'");
+              }
+              resources.refuseUnmanaged(sid);
+              return with(file, sid, properties, List.of());
+            });
+  }
+
+  public void change(
+      ServiceId sid, Map<String, String> properties, List<String> delete, Optional<String> digest) {
+    resources
+        .edits()
+        .probes(
+            digest,
+            file -> {
+              Section section = find(file, sid);
+              if (properties.isEmpty() && delete.isEmpty()) {
+                throw new Refused("nothing is to be changed: give a setting, or 'delete'");
+              }
+              for (String key : delete) {
+                if (section.get(key).isEmpty() && !ProbesFile.OPTIONAL.contains(key)) {
+                  throw Refused.parameter(
+                      "delete",
+                      "'"
+                          + key
+                          + "' cannot be set back: "
+                          + String.join(", ", ProbesFile.OPTIONAL));
+                }
+              }
+              return with(file, sid, properties, delete);
+            });
+  }
+
+  private static ProbesFile with(
+      ProbesFile file, ServiceId sid, Map<String, String> properties, List<String> delete) {
+    try {
+      return file.with(sid, properties, delete);
+    } catch (InvalidInput bad) {
+      throw new Refused(String.valueOf(bad.getMessage()));
+    }
+  }
+
+  public void remove(ServiceId sid) {
+    resources
+        .edits()
+        .probes(
+            Optional.empty(),
+            file -> {
+              var unused = find(file, sid);
+              return file.without(sid);
+            });
+  }
+
+  private static Section find(ProbesFile file, ServiceId sid) {
+    return file.section(sid)
+        .orElseThrow(
+            () ->
+                new Refused(
+                    "'" + sid + "' has no probe: add one with 'ha-manager probe add " + sid + "'"));
+  }
+}

@@ -1,0 +1,84 @@
+package org.quorate.ha.manage.config;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.quorate.ha.order.OrderFile;
+import org.quorate.ha.order.OrderRule;
+import org.quorate.model.Refused;
+import org.quorate.model.config.FileNotice;
+
+/** The start order as administrators read and change it. */
+public final class HaStartOrder {
+  private final HaResources resources;
+
+  public HaStartOrder(HaResources resources) {
+    this.resources = resources;
+  }
+
+  /**
+   * @param mask hides what the caller may not see of a probe's URL
+   */
+  public List<Map<String, Object>> list(UnaryOperator<String> mask) throws IOException {
+    OrderFile file = file();
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (OrderRule rule : file.all()) {
+      Map<String, Object> row = new LinkedHashMap<>();
+      row.put("rule", rule.id());
+      row.put("resources", text(rule.resources()));
+      row.put("after", text(rule.after()));
+      row.put("ready", mask.apply(rule.ready().text()));
+      row.put("timeout", rule.timeoutSeconds());
+      if (!file.rules().contains(rule)) {
+        row.put("problem", rule.disabled() ? "disabled" : problems(file));
+      }
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  private static String problems(OrderFile file) {
+    return file.problems().stream().map(FileNotice::toString).collect(Collectors.joining("; "));
+  }
+
+  private static String text(Iterable<?> services) {
+    List<String> names = new ArrayList<>();
+    services.forEach(service -> names.add(service.toString()));
+    return names.stream().collect(Collectors.joining(","));
+  }
+
+  private OrderFile file() throws IOException {
+    return OrderFile.parse(resources.files().tree().read(OrderFile.PATH).orElse(""));
+  }
+
+  public void add(OrderRule rule) {
+    rule.resources().forEach(resources::refuseUnmanaged);
+    rule.after().forEach(resources::refuseUnmanaged);
+    resources
+        .edits()
+        .order(
+            file -> {
+              if (file.all().stream().anyMatch(other -> other.id().equals(rule.id()))) {
+                throw new Refused(
+                    "there is a start order '" + rule.id() + "' already: remove it first");
+              }
+              return file.with(rule);
+            });
+  }
+
+  public void remove(String id) {
+    resources
+        .edits()
+        .order(
+            file -> {
+              if (!file.has(id)) {
+                throw new Refused("there is no start order '" + id + "'");
+              }
+              return file.without(id);
+            });
+  }
+}

@@ -1,0 +1,308 @@
+package org.quorate.ha.manage.fence;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.agent.FenceConfig;
+import org.quorate.fencing.agent.FenceEntry;
+import org.quorate.fencing.agent.FenceFile;
+import org.quorate.fencing.agent.FenceOptions;
+import org.quorate.fencing.agent.FenceSwitch;
+import org.quorate.fencing.agent.SecretOption;
+import org.quorate.ha.fencing.device.FenceControl;
+import org.quorate.ha.files.FenceStates;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+
+/** {@code ha/fence.cfg} as administrators read and change it, and whether the devices answer. */
+public final class HaFenceDevices {
+  /** Where secrets are kept that were given here; below {@code priv}, which only root can read. */
+  private static final String SECRETS = "fence/";
+
+  private final HaResources resources;
+  private final FenceDeviceReports reports;
+  private final Masking masking;
+
+  /** How credentials in a device's options are hidden from clients. */
+  public interface Masking {
+    /** Whether the name of an option suggests a credential. */
+    boolean isSecretName(String name);
+
+    /**
+     * The value to store when a client sends one that may contain a mask.
+     *
+     * @throws Refused if a masked value was changed
+     */
+    String toStore(String key, String sent, Optional<String> stored);
+  }
+
+  public HaFenceDevices(HaResources resources, FenceControl control, Masking masking) {
+    this.masking = masking;
+    this.resources = resources;
+    this.reports = new FenceDeviceReports(control);
+  }
+
+  /**
+   * What is to be changed of a device; null = it stays.
+   *
+   * @param options as the file has them; secrets that are not among them stay
+   * @param nodes "node1", or "node1/3" on plug 3
+   */
+  public record Update(
+      @Nullable String agent,
+      @Nullable String ip,
+      @Nullable String username,
+      @Nullable Secret password,
+      @Nullable String options,
+      @Nullable List<String> nodes) {}
+
+  /**
+   * @param shown returns a modifiable copy of the options that the caller may see
+   */
+  public List<Map<String, Object>> list(UnaryOperator<Map<String, String>> shown)
+      throws IOException {
+    String text = resources.files().tree().read(HaFiles.FENCE).orElse("");
+    FenceStates states = FenceStates.read(resources.files());
+    return new FenceFile(text).entries().stream().map(entry -> row(shown, entry, states)).toList();
+  }
+
+  private static Map<String, Object> row(
+      UnaryOperator<Map<String, String>> shown, FenceEntry entry, FenceStates states) {
+    FenceConfig config = states.config();
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("device", entry.name());
+    row.put("agent", entry.agent());
+    Map<String, String> others = shown.apply(entry.options());
+    others.keySet().removeIf(FenceEntry::isSecret);
+    for (String key : List.of("ip", "username")) {
+      Optional.ofNullable(others.remove(key)).ifPresent(value -> row.put(key, value));
+    }
+    row.put("options", FenceEntry.words(others));
+    row.put("nodes", entry.connections().stream().map(FenceEntry.Connection::place).toList());
+    boolean used =
+        entry.connections().stream()
+            .allMatch(
+                connection ->
+                    config.of(connection.node()).stream().anyMatch(each -> isOf(each, entry)));
+    if (entry.connections().isEmpty()) {
+      row.put("problem", "it switches no node");
+    } else if (!used) {
+      row.put("problem", "a bad line of ha/fence.cfg keeps it from being used");
+    }
+    row.put(
+        "warnings",
+        entry.connections().stream()
+            .map(FenceEntry.Connection::node)
+            .distinct()
+            .flatMap(node -> states.of(node).stream())
+            .filter(one -> isOf(one.device(), entry))
+            .flatMap(one -> one.warning().stream())
+            .toList());
+    return row;
+  }
+
+  private static boolean isOf(FenceSwitch one, FenceEntry entry) {
+    return one.deviceName().equals(entry.name());
+  }
+
+  public void add(String name, Update update) {
+    resources
+        .edits()
+        .fence(
+            file -> {
+              if (find(file, name).isPresent()) {
+                throw Refused.parameter("device", "'" + name + "' exists already");
+              }
+              return with(
+                  file, new FenceEntry(name, OptionalInt.empty(), "", Map.of(), List.of()), update);
+            });
+  }
+
+  public void change(String name, Update update) {
+    resources.edits().fence(file -> with(file, existing(file, name), update));
+  }
+
+  private String toStore(FenceEntry entry, String key, String sent) {
+    return masking.toStore(key, sent, Optional.ofNullable(entry.options().get(key)));
+  }
+
+  private FenceFile with(FenceFile file, FenceEntry entry, Update update) throws IOException {
+    Map<String, String> options = new LinkedHashMap<>(entry.options());
+    Map<SecretOption, Secret> secrets = new EnumMap<>(SecretOption.class);
+    String others = update.options();
+    if (others != null) {
+      options
+          .keySet()
+          .removeIf(
+              key ->
+                  !FenceEntry.isSecret(key)
+                      && !masking.isSecretName(key)
+                      && !Set.of("ip", "username").contains(key));
+      read("options", () -> FenceEntry.options(others))
+          .forEach(
+              (key, sent) -> {
+                String value = toStore(entry, key, sent);
+                Optional<SecretOption> secret = SecretOption.of(key);
+                secret.ifPresent(replaced -> replaced.removeFrom(options));
+                if (secret.isPresent() && secret.get().isValue(key)) {
+                  secrets.put(secret.get(), Secret.of(value));
+                } else {
+                  options.put(key, value);
+                }
+              });
+    }
+    String ip = update.ip();
+    put(options, "ip", ip == null ? null : toStore(entry, "ip", ip));
+    put(options, "username", update.username());
+    Secret password = update.password();
+    if (password != null) {
+      secrets.put(SecretOption.PASSWORD, password);
+    }
+    for (SecretOption secret : secrets.keySet()) {
+      secret.removeFrom(options);
+      options.put(secret.fileKey(), secretFile(entry.name(), secret));
+    }
+    String agent = update.agent();
+    List<String> nodes = update.nodes();
+    FenceEntry wanted =
+        new FenceEntry(
+            entry.name(),
+            entry.priority(),
+            agent == null ? entry.agent() : agent,
+            options,
+            nodes == null ? entry.connections() : connections(entry, nodes));
+    FenceFile after = read("options", () -> file.with(wanted));
+    for (Map.Entry<SecretOption, Secret> secret : secrets.entrySet()) {
+      String path = "priv/" + secretFile(entry.name(), secret.getKey());
+      resources.files().tree().directories("priv/fence");
+      resources.files().tree().write(path, secret.getValue().reveal() + "\n");
+    }
+    return after;
+  }
+
+  /** Relative to {@code priv}; no device has an {@code @} in its name. */
+  private static String secretFile(String device, SecretOption secret) {
+    return SECRETS + device + (secret == SecretOption.PASSWORD ? "" : "@" + secret.key());
+  }
+
+  private static void put(Map<String, String> options, String key, @Nullable String value) {
+    if (value == null) {
+      return;
+    }
+    options
+        .keySet()
+        .removeIf(other -> !other.equals(key) && FenceEntry.canonicalName(other).equals(key));
+    if (value.isEmpty()) {
+      options.remove(key);
+    } else {
+      options.put(key, value);
+    }
+  }
+
+  /** What was written about a connection that stays is kept. */
+  private List<FenceEntry.Connection> connections(FenceEntry entry, List<String> places) {
+    List<FenceEntry.Connection> connections = new ArrayList<>();
+    for (String place : new LinkedHashSet<>(places)) {
+      FenceEntry.Connection wanted = read("nodes", () -> FenceEntry.Connection.at(place));
+      resources.refuseUnknown(wanted.node(), "nodes");
+      connections.add(
+          entry.connections().stream()
+              .filter(known -> known.place().equals(place))
+              .findFirst()
+              .orElse(wanted));
+    }
+    return connections;
+  }
+
+  @FunctionalInterface
+  private interface Reading<T> {
+    T get();
+  }
+
+  private static <T> T read(String parameter, Reading<T> reading) {
+    try {
+      return reading.get();
+    } catch (InvalidInput bad) {
+      throw Refused.parameter(parameter, String.valueOf(bad.getMessage()));
+    }
+  }
+
+  public void remove(String name) {
+    resources
+        .edits()
+        .fence(
+            file -> {
+              FenceEntry entry = existing(file, name);
+              for (SecretOption secret : SecretOption.values()) {
+                String own = secretFile(name, secret);
+                if (secret.file(entry.options()).filter(own::equals).isPresent()) {
+                  resources.files().tree().remove("priv/" + own);
+                }
+              }
+              return file.without(name);
+            });
+  }
+
+  private static Optional<FenceEntry> find(FenceFile file, String name) {
+    return file.entries().stream().filter(entry -> entry.name().equals(name)).findFirst();
+  }
+
+  private static FenceEntry existing(FenceFile file, String name) {
+    return find(file, name)
+        .orElseThrow(() -> new Refused("there is no fence device '" + name + "'"));
+  }
+
+  /** Checks the device for each of its nodes, from this node; switches nothing. */
+  public List<Map<String, Object>> test(String name) throws IOException {
+    FenceConfig config = resources.files().fence();
+    FenceEntry entry =
+        existing(new FenceFile(resources.files().tree().read(HaFiles.FENCE).orElse("")), name);
+    List<Map<String, Object>> rows = new ArrayList<>();
+    try {
+      for (NodeName node :
+          entry.connections().stream().map(FenceEntry.Connection::node).distinct().toList()) {
+        for (FenceSwitch one : config.of(node)) {
+          if (isOf(one, entry)) {
+            rows.add(reports.test(node, one));
+          }
+        }
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new Refused("the test of fence device '" + name + "' was interrupted");
+    }
+    return rows;
+  }
+
+  /** Changes the given settings of a node or of the cluster, and tells those in force. */
+  public Map<String, Object> options(Optional<NodeName> node, Map<String, String> changes)
+      throws IOException {
+    node.ifPresent(name -> resources.refuseUnknown(name, "node"));
+    if (!changes.isEmpty()) {
+      resources
+          .edits()
+          .fence(file -> read(FenceOptions.DELAY, () -> file.withOptions(node, changes)));
+    }
+    FenceConfig config = resources.files().fence();
+    FenceOptions options = node.map(config::optionsOf).orElse(config.options());
+    OptionalInt delay = options.delaySeconds();
+    return Map.of(
+        FenceOptions.DELAY,
+        delay.isPresent() ? Integer.toString(delay.getAsInt()) : FenceOptions.AUTO,
+        FenceOptions.POWER_ON,
+        options.powerOn() ? 1 : 0);
+  }
+}

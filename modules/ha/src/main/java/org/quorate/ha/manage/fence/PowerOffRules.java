@@ -1,0 +1,128 @@
+package org.quorate.ha.manage.fence;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.model.config.Flag;
+
+/** What speaks against cutting a node's power; "off", "cycle" and "drill" all ask here. */
+final class PowerOffRules {
+  /** More guests are only counted. */
+  private static final int NAMED_MAX = 8;
+
+  /** The states in which the HA manager runs a guest, or is about to. */
+  private static final Set<ServiceState> ACTIVE =
+      Set.of(
+          ServiceState.STARTED,
+          ServiceState.REQUEST_START,
+          ServiceState.REQUEST_START_BALANCE,
+          ServiceState.MIGRATE,
+          ServiceState.RELOCATE);
+
+  private final HaFiles files;
+  private final ClusterView cluster;
+
+  /** Beside Proxmox VE nobody publishes the vote. One that is unknown is not counted on. */
+  private final IntPredicate hasDeviceVote;
+
+  PowerOffRules(HaFiles files, ClusterView cluster, IntPredicate hasDeviceVote) {
+    this.hasDeviceVote = hasDeviceVote;
+    this.files = files;
+    this.cluster = cluster;
+  }
+
+  /** One sentence for each objection. */
+  List<String> objections(ClusterInfo info, NodeName node) throws IOException {
+    List<String> objections = new ArrayList<>(guests(info, node));
+    if (losesQuorum(info, node)) {
+      objections.add("the cluster would lose quorum");
+    }
+    return objections;
+  }
+
+  private List<String> guests(ClusterInfo info, NodeName node) throws IOException {
+    boolean online = info.node(node).filter(one -> one.member() && one.online()).isPresent();
+    boolean reports = online && cluster.published(node, PublishedStatus.GUESTS).isPresent();
+    Set<String> running = new TreeSet<>();
+    Set<String> unknown = new TreeSet<>();
+    if (reports) {
+      new PublishedStatus(cluster)
+          .guests(node)
+          .forEach(
+              (vmid, state) -> {
+                if (!"stopped".equals(state.get("status"))) {
+                  running.add(vmid);
+                }
+              });
+    }
+    for (Map.Entry<ServiceId, NodeName> home : files.homes().entrySet()) {
+      if (home.getValue().equals(node) && !(reports && home.getKey().type().equals("vm"))) {
+        unknown.add(home.getKey().name());
+      }
+    }
+    for (Map.Entry<ServiceId, ServiceRecord> service :
+        files.managerStatus().services().entrySet()) {
+      ServiceRecord record = service.getValue();
+      if (online
+          && ACTIVE.contains(record.state())
+          && (record.node().equals(node) || node.equals(record.target()))) {
+        running.add(service.getKey().name());
+      }
+    }
+    unknown.removeAll(running);
+    List<String> objections = new ArrayList<>();
+    if (!running.isEmpty()) {
+      objections.add("guests run there (" + names(running) + "): migrate or stop them");
+    }
+    if (!unknown.isEmpty()) {
+      objections.add("it does not report whether its guests run (" + names(unknown) + ")");
+    }
+    return objections;
+  }
+
+  private static String names(Set<String> vmids) {
+    return vmids.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+        + (vmids.size() > NAMED_MAX ? " and " + (vmids.size() - NAMED_MAX) + " more" : "");
+  }
+
+  private boolean losesQuorum(ClusterInfo info, NodeName node) throws IOException {
+    Votes votes =
+        Votes.parse(files.tree().read("corosync.conf").orElse(""))
+            .including(info.nodes().stream().map(ClusterNode::name).toList());
+    Set<NodeName> members =
+        info.nodes().stream()
+            .filter(ClusterNode::member)
+            .map(ClusterNode::name)
+            .collect(Collectors.toSet());
+    Set<NodeName> left = new HashSet<>(members);
+    if (!left.remove(node)) {
+      return false;
+    }
+    boolean voting = votes.rules().device().isEmpty() || quorumDeviceVotes(info);
+    return !votes.count(members, left, voting).isQuorate();
+  }
+
+  private boolean quorumDeviceVotes(ClusterInfo info) {
+    return cluster
+        .published(info.node(), Votes.WITNESS_KEY)
+        .map(value -> Flag.isOn(new String(value, StandardCharsets.UTF_8)))
+        .orElseGet(() -> hasDeviceVote.test(info.nodeid()));
+  }
+}

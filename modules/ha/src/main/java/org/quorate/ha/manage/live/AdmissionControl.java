@@ -1,0 +1,193 @@
+package org.quorate.ha.manage.live;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.SituationFiles;
+import org.quorate.ha.forecast.Capacity;
+import org.quorate.ha.forecast.Forecast;
+import org.quorate.ha.forecast.ForecastData;
+import org.quorate.ha.forecast.Promise;
+import org.quorate.ha.situation.Situation;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.ServiceId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How many nodes may be lost, and who would make it fewer than was promised. */
+public final class AdmissionControl {
+  private static final Logger LOG = LoggerFactory.getLogger(AdmissionControl.class);
+
+  /** Lists ask every few seconds; what a cluster can bear changes slowly and costs to find out. */
+  private static final Duration KEPT = Duration.ofSeconds(10);
+
+  /** How long a list waits for a new answer; thousands of guests take longer. */
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /** More nodes are of no interest, unless they were promised. */
+  private static final int NODES_OF_INTEREST = 2;
+
+  /** Finding out takes at most this part of a processor's time. */
+  private static final int SHARE = 20;
+
+  private record Known(Capacity capacity, long atNs, long tookNs) {
+    boolean isOld(long nowNs) {
+      return nowNs - atNs > Math.max(KEPT.toNanos(), SHARE * tookNs);
+    }
+  }
+
+  private final SituationFiles files;
+  private final ClusterView cluster;
+  private final LongSupplier nanos;
+  private final Duration patience;
+  private volatile @Nullable Known known;
+  private boolean working;
+
+  public AdmissionControl(HaFiles files, ClusterView cluster) {
+    this(files, cluster, System::nanoTime, PATIENCE);
+  }
+
+  /**
+   * @param nanos the monotonic clock by which answers age
+   * @param patience how long a list waits for a new answer
+   */
+  public AdmissionControl(
+      HaFiles files, ClusterView cluster, LongSupplier nanos, Duration patience) {
+    this.nanos = nanos;
+    this.patience = patience;
+    this.files = new SituationFiles(files);
+    this.cluster = cluster;
+  }
+
+  private Situation situation() throws IOException {
+    return files.read(new LiveCluster(cluster));
+  }
+
+  /**
+   * The last answer. An old one is renewed, and waited for unless that took too long last time.
+   *
+   * @return empty when there is none yet
+   */
+  private Optional<Known> capacity() throws InterruptedException {
+    Known last = known;
+    if (last != null && !last.isOld(nanos.getAsLong())) {
+      return Optional.of(last);
+    }
+    findOut();
+    if (last == null || last.tookNs() < patience.toNanos()) {
+      long deadline = System.nanoTime() + patience.toNanos();
+      synchronized (this) {
+        while (working && System.nanoTime() < deadline) {
+          wait(Math.max(1, (deadline - System.nanoTime()) / 1_000_000));
+        }
+      }
+    }
+    return Optional.ofNullable(known);
+  }
+
+  private String age(Known answer) {
+    long nowNs = nanos.getAsLong();
+    return answer.isOld(nowNs)
+        ? " (as of " + Duration.ofNanos(nowNs - answer.atNs()).toSeconds() + " s ago)"
+        : "";
+  }
+
+  private synchronized void findOut() {
+    if (!working) {
+      working = true;
+      var unused = Thread.ofVirtual().name("capacity").start(this::work);
+    }
+  }
+
+  private void work() {
+    try {
+      long began = nanos.getAsLong();
+      Capacity capacity = Capacity.of(situation(), interest(files.promise()));
+      long now = nanos.getAsLong();
+      known = new Known(capacity, now, now - began);
+    } catch (IOException | RuntimeException unknown) {
+      LOG.info("what the cluster can bear is not known: {}", unknown.getMessage());
+    } finally {
+      synchronized (this) {
+        working = false;
+        notifyAll();
+      }
+    }
+  }
+
+  private static int interest(Promise promise) {
+    return Math.max(NODES_OF_INTEREST, promise.nodes());
+  }
+
+  /**
+   * Looks at a guest that is about to be started.
+   *
+   * @throws Refused when that breaks the promise and is to be refused
+   */
+  public void admit(ServiceId sid) {
+    Optional<String> objection;
+    Promise promise;
+    try {
+      promise = files.promise();
+      if (promise.nodes() == 0) {
+        return;
+      }
+      objection = promise.objection(sid, Capacity.of(situation().starting(sid), promise.nodes()));
+    } catch (IOException | InvalidInput unknown) {
+      LOG.warn("whether {} fits is not looked at: {}", sid, unknown.getMessage());
+      return;
+    }
+    known = null;
+    if (objection.isPresent() && promise.refuse()) {
+      throw new Refused(objection.get());
+    }
+    objection.ifPresent(sentence -> LOG.warn("{}", sentence));
+  }
+
+  public Map<String, Object> data() throws IOException {
+    Promise promise = files.promise();
+    Capacity capacity = Capacity.of(situation(), interest(promise));
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("absorbs", capacity.nodes());
+    data.put("exact", capacity.exact() ? 1 : 0);
+    data.put("promised", promise.nodes());
+    data.put("enforce", promise.refuse() ? "refuse" : "warn");
+    data.put("kept", promise.isKeptBy(capacity) ? 1 : 0);
+    data.put("text", sentence(capacity, promise));
+    Forecast broken = capacity.broken();
+    if (broken != null) {
+      data.put("beyond", ForecastData.of(broken));
+    }
+    return data;
+  }
+
+  /** The capacity for people; {@code broken promise} comes first where there is one. */
+  static String sentence(Capacity capacity, Promise promise) {
+    String promised =
+        promise.nodes() == 0
+            ? ""
+            : promise.isKeptBy(capacity)
+                ? " (promised: " + promise.nodes() + ")"
+                : " (promised: " + promise.nodes() + ", which is not kept)";
+    return capacity.sentence() + promised;
+  }
+
+  /** For a list, which must not wait. */
+  public String status() throws InterruptedException {
+    try {
+      Promise promise = files.promise();
+      return capacity()
+          .map(answer -> sentence(answer.capacity(), promise) + age(answer))
+          .orElse("is being found out");
+    } catch (IOException | InvalidInput unknown) {
+      return "not known: " + unknown.getMessage();
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package org.quorate.ha.manage.live;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.explain.NodeSentences;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.SituationFiles;
+import org.quorate.ha.situation.GuestText;
+import org.quorate.ha.situation.Situation;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceConfig;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** Which guests still run on a node that is to be emptied, and which of them will not leave. */
+public final class Evacuation {
+  private final HaFiles files;
+  private final ClusterView cluster;
+  private final Obstacles obstacles;
+
+  /** What keeps a guest itself from another node: disks and devices that only its host has. */
+  @FunctionalInterface
+  public interface Obstacles {
+    /**
+     * One sentence each; empty = it can go there.
+     *
+     * @param config the text of its configuration
+     */
+    List<String> of(ServiceId sid, String config, NodeName target) throws IOException;
+  }
+
+  /**
+   * A guest that runs there.
+   *
+   * @param why it is there still, as a phrase
+   * @param stays it does not leave by itself
+   * @param managed the HA manager looks after it
+   */
+  public record Guest(ServiceId sid, String why, boolean stays, boolean managed) {
+    /** The guest with its reason, as in a list. */
+    String phrase() {
+      return sid.name() + (why.startsWith("is ") ? " " : ": ") + why;
+    }
+
+    public Map<String, Object> data() {
+      Map<String, Object> data = new LinkedHashMap<>();
+      data.put("sid", sid.toString());
+      data.put("reason", why);
+      data.put("stays", stays ? 1 : 0);
+      return data;
+    }
+  }
+
+  public Evacuation(HaFiles files, ClusterView cluster, Obstacles obstacles) {
+    this.files = files;
+    this.cluster = cluster;
+    this.obstacles = obstacles;
+  }
+
+  /** All guests that run on the node. */
+  public List<Guest> left(NodeName node) throws IOException {
+    ManagerStatus status = files.managerStatus();
+    Map<ServiceId, ServiceConfig> services = files.resources().managed();
+    LiveCluster live = new LiveCluster(cluster);
+    List<Guest> left = new ArrayList<>();
+    Situation emptying = null; // read once, and only if a guest runs there
+    for (Map.Entry<ServiceId, NodeName> home : new TreeMap<>(files.homes()).entrySet()) {
+      if (home.getValue().equals(node)) {
+        ServiceId sid = home.getKey();
+        String text = files.tree().read(HaFiles.guestPath(sid, node)).orElse("");
+        ServiceRecord record = status.services().get(sid);
+        if (live.running(sid, node).orElseGet(() -> seemsToRun(record, text))) {
+          emptying = emptying == null ? emptying(node) : emptying;
+          left.add(guest(emptying, node, sid, text, services.get(sid), record));
+        }
+      }
+    }
+    return left;
+  }
+
+  /** What keeps a guest that runs from a live migration to the target; empty for a stopped one. */
+  public List<String> liveMigrationObstacles(ServiceId sid, NodeName target) throws IOException {
+    NodeName home = files.homes().get(sid);
+    if (home == null
+        || home.equals(target)
+        || !new LiveCluster(cluster).running(sid, home).orElse(false)) {
+      return List.of();
+    }
+    return obstacles.of(sid, files.tree().read(HaFiles.guestPath(sid, home)).orElse(""), target);
+  }
+
+  private static boolean seemsToRun(@Nullable ServiceRecord record, String text) {
+    return record == null ? GuestText.startsAtBoot(text) : record.isActive();
+  }
+
+  private Guest guest(
+      Situation emptying,
+      NodeName node,
+      ServiceId sid,
+      String text,
+      @Nullable ServiceConfig config,
+      @Nullable ServiceRecord record)
+      throws IOException {
+    if (config == null || config.requested() == RequestedState.IGNORED) {
+      return new Guest(sid, "is not under HA", true, false);
+    }
+    if (record != null && record.state() == ServiceState.ERROR) {
+      return new Guest(sid, "is in state error", true, true);
+    }
+    if (config.requested() != RequestedState.STARTED) {
+      return new Guest(sid, "is being stopped", false, true);
+    }
+    String lock = GuestText.lock(text);
+    if (!lock.isEmpty() && !lock.equals("migrate")) {
+      return new Guest(
+          sid, "is locked (" + lock + "): 'qm unlock' if nothing works on it", true, true);
+    }
+    String why = held(emptying, node, sid, text);
+    return why.isEmpty()
+        ? new Guest(sid, "is about to leave", false, true)
+        : new Guest(sid, why, true, true);
+  }
+
+  /** What keeps it from every other node; empty when one can take it. */
+  private String held(Situation situation, NodeName node, ServiceId sid, String text)
+      throws IOException {
+    SortedSet<NodeName> others = new TreeSet<>(situation.online());
+    others.removeIf(other -> situation.status().node(other) == NodeState.MAINTENANCE);
+    others.remove(node);
+    if (others.isEmpty()) {
+      return "no other node is there to take it";
+    }
+    String first = "";
+    for (NodeName other : others) {
+      Optional<String> error = situation.placement().replicas().migrationError(sid, other);
+      List<String> found =
+          error.isPresent() ? List.of(error.get()) : obstacles.of(sid, text, other);
+      if (found.isEmpty()) {
+        return NodeSentences.mayMove(situation, sid)
+            ? ""
+            : "no other node may take it, see 'ha-manager why " + sid + "'";
+      }
+      first = first.isEmpty() ? String.join(", ", found) : first;
+    }
+    return first;
+  }
+
+  private Situation emptying(NodeName node) throws IOException {
+    Situation now = new SituationFiles(files).read(new LiveCluster(cluster));
+    ManagerStatus status = now.status();
+    Map<NodeName, NodeState> nodes = new TreeMap<>(status.nodes());
+    nodes.put(node, NodeState.MAINTENANCE);
+    return now.with(
+        new ManagerStatus(
+            status.masterNode(),
+            status.timestampSeconds(),
+            nodes,
+            status.services(),
+            status.maintenanceRequests(),
+            status.disarm(),
+            status.extra()),
+        now.services(),
+        now.placement());
+  }
+
+  /**
+   * How far it is, in the words of {@code ha-manager status}: the node is in maintenance when
+   * nothing of the HA manager runs there any more.
+   */
+  public static String words(List<Guest> left) {
+    String state =
+        left.stream().anyMatch(Guest::managed) ? "entering maintenance" : "maintenance mode";
+    if (left.isEmpty()) {
+      return state;
+    }
+    List<String> staying = left.stream().filter(Guest::stays).map(Guest::phrase).toList();
+    return state
+        + ", "
+        + left.size()
+        + (left.size() == 1 ? " guest left" : " guests left")
+        + (staying.isEmpty() ? "" : ": " + String.join(", ", staying));
+  }
+}

@@ -1,0 +1,86 @@
+package org.quorate.ha.manage.live;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.files.NodeLoads;
+import org.quorate.ha.files.SituationFiles;
+import org.quorate.ha.files.StartReportJson;
+import org.quorate.ha.files.StorageAbsences;
+import org.quorate.ha.scheduling.NodeLoad;
+import org.quorate.ha.status.StartReport;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+
+/** What the nodes publish about themselves, for explanations and forecasts. */
+public final class LiveCluster implements SituationFiles.Live {
+  private final ClusterView view;
+  private final ClusterInfo cluster;
+  private final PublishedStatus published;
+  private final Map<NodeName, Optional<Function<VmId, GuestState>>> states = new HashMap<>();
+
+  public LiveCluster(ClusterView view) {
+    this.view = view;
+    this.cluster = view.info();
+    this.published = new PublishedStatus(view);
+  }
+
+  @Override
+  public Optional<Boolean> online(NodeName node) {
+    return cluster.node(node).map(there -> there.member() && there.online());
+  }
+
+  @Override
+  public Optional<NodeLoad> load(NodeName node) {
+    return view.published(node, NodeLoads.NODE).flatMap(NodeLoads::load);
+  }
+
+  @Override
+  public Optional<StorageAbsences> absences(NodeName node) {
+    return online(node).orElse(false)
+        ? view.published(node, StorageAbsences.KEY).flatMap(StorageAbsences::parse)
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<StartReport> starts(NodeName node) {
+    return online(node).orElse(false)
+        ? view.published(node, StartReportJson.KEY).flatMap(StartReportJson::parse)
+        : Optional.empty();
+  }
+
+  /** The votes are missing when any node that is up does not get them: it may be the survivor. */
+  @Override
+  public boolean witnessVotes() {
+    return cluster.nodes().stream()
+        .filter(node -> node.member() && node.online())
+        .flatMap(node -> view.published(node.name(), Votes.WITNESS_KEY).stream())
+        .noneMatch(vote -> Flag.isOff(new String(vote, StandardCharsets.US_ASCII)));
+  }
+
+  /** What the node last published of the guest; empty when it published nothing. */
+  public Optional<GuestState> state(ServiceId sid, NodeName node) {
+    return sid.type().equals("vm")
+        ? states
+            .computeIfAbsent(node, published::stateLookup)
+            .map(lookup -> lookup.apply(VmId.parse(sid.name())))
+        : Optional.empty();
+  }
+
+  /** A node that is gone runs nothing that matters; one that told nothing is not known. */
+  @Override
+  public Optional<Boolean> running(ServiceId sid, NodeName home) {
+    return online(home).orElse(false)
+        ? state(sid, home).map(guest -> guest.status().equals("running"))
+        : Optional.empty();
+  }
+}

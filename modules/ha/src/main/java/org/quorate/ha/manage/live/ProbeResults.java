@@ -1,0 +1,34 @@
+package org.quorate.ha.manage.live;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.files.HealthJson;
+import org.quorate.ha.probe.ShownHealth;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** The results of the guests' health probes, as the nodes publish them. */
+public final class ProbeResults {
+  private ProbeResults() {}
+
+  /** A guest as the node that runs it sees it. */
+  public record Seen(NodeName node, ShownHealth guest) {}
+
+  /** What the nodes that are there show. */
+  public static Map<ServiceId, Seen> seen(ClusterView cluster) {
+    Map<ServiceId, Seen> seen = new TreeMap<>();
+    for (ClusterNode node : cluster.info().nodes()) {
+      if (node.member()) {
+        cluster
+            .published(node.name(), HealthJson.KEY)
+            .map(HealthJson::parse)
+            .orElse(HealthJson.Shown.NOTHING)
+            .guests()
+            .forEach(guest -> seen.put(guest.sid(), new Seen(node.name(), guest)));
+      }
+    }
+    return seen;
+  }
+}

@@ -1,0 +1,93 @@
+package org.quorate.ha.manage.report;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.ha.explain.Downtime;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.TieFiles;
+import org.quorate.ha.manage.live.LiveCluster;
+import org.quorate.ha.placement.HostTies;
+import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.status.LrmStatus;
+import org.quorate.ha.status.ServiceConfig;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.status.StartReport;
+import org.quorate.ha.watch.SignOfLife;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** Which guests do not run as their HA record says, by what the nodes publish. */
+final class Downtimes {
+
+  private final HaFiles files;
+  private final ClusterView cluster;
+  private final LiveCluster live;
+  private final long nowSeconds;
+  private final Map<NodeName, StartReport> reports = new HashMap<>();
+
+  /** Whether each node's LRM is silent; filled as they are asked about. */
+  private final Map<NodeName, Boolean> silent = new HashMap<>();
+
+  /** As of this moment. */
+  Downtimes(HaFiles files, ClusterView cluster, Instant now) {
+    this.files = files;
+    this.cluster = cluster;
+    this.live = new LiveCluster(cluster);
+    this.nowSeconds = now.getEpochSecond();
+    cluster
+        .info()
+        .nodes()
+        .forEach(
+            node -> live.starts(node.name()).ifPresent(report -> reports.put(node.name(), report)));
+  }
+
+  Optional<Downtime> of(
+      ServiceId sid, @Nullable ServiceRecord record, @Nullable ServiceConfig config)
+      throws IOException {
+    if (record == null || config == null) {
+      return Optional.empty();
+    }
+    NodeName node = record.node();
+    Map<ServiceId, HostTies> ties =
+        record.state() == ServiceState.RECOVERY
+            ? new TieFiles(files).read(Map.of(sid, config), home -> true)
+            : Map.of();
+    Optional<GuestState> state = live.state(sid, node);
+    Downtime.Observed observed =
+        new Downtime.Observed(
+            live.online(node).orElse(false),
+            isSilent(node),
+            state.map(guest -> guest.status().equals("running")),
+            state
+                .filter(guest -> !guest.executes())
+                .map(guest -> guest.reason().orElse("QEMU reports '" + guest.qmpStatus() + "'")));
+    return Downtime.of(sid, record, config, new StartPlaces(ties, reports), observed);
+  }
+
+  private boolean isSilent(NodeName node) throws IOException {
+    Boolean known = silent.get(node);
+    if (known == null) {
+      long seen =
+          SignOfLife.latest(writtenSeconds(node), cluster.published(node, SignOfLife.AGENT.key()));
+      known = nowSeconds - seen > HaStatus.STALE_SECONDS;
+      silent.put(node, known);
+    }
+    return known;
+  }
+
+  private long writtenSeconds(NodeName node) throws IOException {
+    try {
+      return files.lrmStatus(node).map(LrmStatus::timestampSeconds).orElse(0L);
+    } catch (InvalidInput broken) {
+      return 0; // the row of that LRM says so
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package org.quorate.ha.takeover.host;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.fencing.watchdog.MultiplexerWatchdog;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.HeldStates;
+import org.quorate.ha.locks.EditLock;
+import org.quorate.ha.takeover.Conditions;
+import org.quorate.ha.takeover.Handover;
+import org.quorate.ha.takeover.Seen;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+
+/** Hands this host's HA from Proxmox VE's manager to Quorate's and back, if nothing forbids it. */
+public final class HostHandover {
+  private final HaFiles files;
+  private final ClusterView cluster;
+  private final EditLock lock;
+
+  public HostHandover(HaFiles files, ClusterView cluster, EditLock lock) {
+    this.files = files;
+    this.cluster = cluster;
+    this.lock = lock;
+  }
+
+  private NodeName node() {
+    return cluster.info().node();
+  }
+
+  /**
+   * Hands this node's HA to Quorate's manager.
+   *
+   * @param say hears of notes and steps
+   * @throws Refused with all that is against it: nothing was changed
+   */
+  public void takeOver(Consumer<String> say) throws IOException, InterruptedException {
+    Handover handover = new Handover(new Systemd(), say);
+    if (handover.isOurs()) {
+      say.accept("Quorate's HA manager looks after " + node() + " already");
+      return;
+    }
+    Seen seen = look();
+    refuse(Conditions.againstTakeover(seen));
+    Conditions.notes(seen).forEach(note -> say.accept("note: " + note));
+    handover.takeOver();
+  }
+
+  /** Hands this node's HA back; see {@link #takeOver}. */
+  public void giveBack(boolean force, Consumer<String> say)
+      throws IOException, InterruptedException {
+    Handover handover = new Handover(new Systemd(), say);
+    if (handover.isTheirs()) {
+      say.accept("Proxmox VE's HA manager looks after " + node() + " already");
+      return;
+    }
+    if (!force) {
+      refuse(Conditions.againstAnyChange(look()));
+    }
+    handover.giveBack();
+    giveStatesBack(say);
+  }
+
+  /** A program that outlived the manager which called it has nobody who sets the state back. */
+  private void giveStatesBack(Consumer<String> say) throws InterruptedException {
+
+    try {
+      if (files.tree().exists(HeldStates.PATH)) {
+        var unused =
+            lock.hold(
+                cluster.info().nodeid(),
+                () -> {
+                  HeldStates.giveBackAll(files, node());
+                  return true;
+                });
+      }
+    } catch (InterruptedException stop) {
+      throw stop;
+    } catch (Exception failed) {
+      say.accept(
+          "the states in /etc/pve/ha/quorate-held.cfg could not be set back (%s): set them with 'ha-manager set'"
+              .formatted(failed.getMessage()));
+    }
+  }
+
+  private Seen look() throws IOException, InterruptedException {
+    return new HostLook(files, MultiplexerWatchdog.SOCKET).look(cluster.info());
+  }
+
+  private static void refuse(List<String> against) {
+    if (!against.isEmpty()) {
+      throw new Refused("nothing was changed: " + String.join("; ", against));
+    }
+  }
+}
