@@ -22,6 +22,7 @@ import org.quorate.cli.pveum.Pveum;
 import org.quorate.cli.pveversion.Pveversion;
 import org.quorate.cli.qm.Qm;
 import org.quorate.cli.quorate.Quorate;
+import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.ShortOptions;
 import org.quorate.model.InvalidInput;
 import picocli.CommandLine;

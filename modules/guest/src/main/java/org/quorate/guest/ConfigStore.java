@@ -24,6 +24,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Whole;
 
@@ -134,22 +135,10 @@ public class ConfigStore {
   /** Replaces the file in one step; readers see the old or the new text, never a part. */
   public void write(VmId vmid, VmConfig config) throws IOException {
     Path file = file(node, vmid);
-    Path fresh = file.resolveSibling(file.getFileName() + ".tmp." + ProcessHandle.current().pid());
-    try {
-      Files.write(fresh, config.bytes());
-      catalogs.replacing(
-          vmid,
-          config.text(),
-          () ->
-              Files.move(
-                  fresh,
-                  file,
-                  StandardCopyOption.ATOMIC_MOVE,
-                  StandardCopyOption.REPLACE_EXISTING));
+    try (DurableFile.Staged staged = DurableFile.stageReplicated(file, config.bytes())) {
+      catalogs.replacing(vmid, config.text(), staged::commit);
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
-    } finally {
-      Files.deleteIfExists(fresh);
     }
   }
 

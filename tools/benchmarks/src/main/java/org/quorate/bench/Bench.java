@@ -1,6 +1,6 @@
 package org.quorate.bench;
 
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.quorate.bench.storage.StorageBench;
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

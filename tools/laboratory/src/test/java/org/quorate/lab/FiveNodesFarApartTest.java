@@ -17,6 +17,7 @@ import org.quorate.lab.bare.BarePlan;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
 import org.quorate.testing.Checkout;
 import org.quorate.testing.Suite;
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.heartbeat.DiskRecord;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.report.LabFailure;
 import org.quorate.testing.Suite;
 
 /**

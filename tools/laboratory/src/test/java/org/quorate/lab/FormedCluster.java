@@ -14,6 +14,7 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 

@@ -20,6 +20,7 @@ import org.quorate.lab.process.Command;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 import org.quorate.lab.supervisor.Reply.NodeStatus;

@@ -24,6 +24,7 @@ import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 import org.quorate.testing.Checkout;

@@ -3,8 +3,8 @@ package org.quorate.cli.backup;
 import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
-import org.quorate.cli.Program;
 import org.quorate.cli.schema.ApiCommand;
+import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code qmrestore}: a VM is made from its backup. */

@@ -11,7 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
  * JSON data as YAML 1.2: blocks for objects and lists, and scalars as JSON writes them, which is
  * YAML too (YAML 1.2.2, section 1.2).
  */
-final class YamlText {
+public final class YamlText {
   private static final JsonMapper SCALARS = JsonMapper.builder().build();
 
   /** Names that no reader of YAML 1.1 or 1.2 takes for a number or a boolean. */
@@ -20,7 +20,7 @@ final class YamlText {
 
   private YamlText() {}
 
-  static String of(@Nullable Object data) {
+  public static String of(@Nullable Object data) {
     StringBuilder out = new StringBuilder("---");
     add(out, SCALARS.convertValue(data, Object.class), 0);
     return out.toString();

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
-import org.quorate.cli.Program;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.TaskFollower;
 import picocli.CommandLine.Model.CommandSpec;
 

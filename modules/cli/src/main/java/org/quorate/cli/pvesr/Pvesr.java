@@ -3,9 +3,9 @@ package org.quorate.cli.pvesr;
 import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
-import org.quorate.cli.Program;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code pvesr}: copies of guests' disks on other nodes, kept up to date. */

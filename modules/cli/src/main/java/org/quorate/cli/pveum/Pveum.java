@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
-import org.quorate.cli.Program;
-import org.quorate.cli.output.OutputFormat;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.OutputFormat;
+import org.quorate.cli.schema.Program;
 import org.quorate.model.InvalidInput;
 import picocli.CommandLine.Model.CommandSpec;
 

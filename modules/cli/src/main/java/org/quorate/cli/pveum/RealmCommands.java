@@ -3,9 +3,9 @@ package org.quorate.cli.pveum;
 import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
-import org.quorate.cli.output.OutputFormat;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.OutputFormat;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code pveum realm}: who knows users and their passwords. */

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
 import org.quorate.cli.output.DataText;
-import org.quorate.cli.output.OutputFormat;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.OutputFormat;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code pveum user}, with the users' tokens. */

@@ -3,7 +3,7 @@ package org.quorate.cli.qm;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.Session;
-import org.quorate.cli.output.OutputFormat;
+import org.quorate.cli.schema.OutputFormat;
 import picocli.CommandLine.ParseResult;
 
 /** What a guest's agent answered. */

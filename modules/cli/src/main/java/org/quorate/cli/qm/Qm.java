@@ -3,10 +3,10 @@ package org.quorate.cli.qm;
 import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
-import org.quorate.cli.Program;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.KeyFile;
+import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code qm}: the virtual machines of this node. */

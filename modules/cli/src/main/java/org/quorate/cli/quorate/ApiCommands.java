@@ -8,9 +8,9 @@ import org.quorate.api.host.ProductVersion;
 import org.quorate.api.local.Session;
 import org.quorate.api.schema.Coverage;
 import org.quorate.api.schema.OpenApi;
-import org.quorate.cli.output.OutputFormat;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
+import org.quorate.cli.schema.OutputFormat;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 

@@ -2,10 +2,10 @@ package org.quorate.cli.quorate;
 
 import java.util.List;
 import org.quorate.api.local.Session;
-import org.quorate.cli.Program;
 import org.quorate.cli.Programs;
 import org.quorate.cli.schema.BashCompletion;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.Program;
 import org.quorate.model.InvalidInput;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;

@@ -3,10 +3,10 @@ package org.quorate.cli.quorate;
 import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
-import org.quorate.cli.Program;
 import org.quorate.cli.fence.FenceCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code quorate}: the history of configuration files, and how the file system stands. */

@@ -11,7 +11,6 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Verb;
 import org.quorate.api.local.Session;
-import org.quorate.cli.output.OutputFormat;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 

@@ -14,6 +14,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.quorate.model.kernel.DeviceCalls;
+import org.quorate.model.kernel.SystemCalls;
 
 /**
  * Makes calls to devices on a thread that has its open files to itself. A killed process closes

@@ -11,6 +11,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.OptionalLong;
+import org.quorate.model.kernel.SystemCalls;
 
 /**
  * Has the kernel kill this process at a moment that is set beforehand, whatever it does then: a

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import org.quorate.fencing.kernel.DeviceCalls;
 import org.quorate.fencing.lease.Lease;
+import org.quorate.model.kernel.DeviceCalls;
 
 /**
  * Brings an open driver to reset the host after the promised time, no later and with nothing before

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.quorate.model.kernel.SystemCalls;
 
 /** Against this machine's kernel: processes are ended by the time that they set themselves. */
 class KillTimerTest {

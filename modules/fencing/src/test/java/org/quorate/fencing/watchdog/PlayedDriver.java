@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.fencing.kernel.DeviceCalls;
+import org.quorate.model.kernel.DeviceCalls;
 
 /** A watchdog driver that answers as linux/watchdog.h says, and remembers what it was told. */
 final class PlayedDriver implements DeviceCalls {

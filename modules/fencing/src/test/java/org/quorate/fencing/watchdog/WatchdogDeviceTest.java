@@ -10,8 +10,8 @@ import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.fencing.kernel.DeviceCalls;
-import org.quorate.fencing.kernel.SystemCalls;
+import org.quorate.model.kernel.DeviceCalls;
+import org.quorate.model.kernel.SystemCalls;
 
 /**
  * The device as a plain file on the real kernel: whoever watches it sees feeding, and an orderly

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.fencing.ledger.Moment;
 import org.quorate.ha.LockName;
@@ -31,6 +30,7 @@ import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.NodeName;
+import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
 
 /**

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.storage.ScsiReservations;
-import org.quorate.ha.files.GuardedDisks;
+import org.quorate.ha.fencing.driver.GuardedDisks;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.model.NodeName;

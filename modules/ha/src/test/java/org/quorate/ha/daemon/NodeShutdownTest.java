@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.OperatorOff;
@@ -27,6 +26,7 @@ import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.lrm.ShutdownRequest.Kind;
 import org.quorate.ha.lrm.ShutdownRequest.Policy;
 import org.quorate.model.ServiceId;
+import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
 
 /** Nodes power off while the guest of node2 takes as long to shut down as the test wants. */

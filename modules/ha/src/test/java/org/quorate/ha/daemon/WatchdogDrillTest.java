@@ -13,10 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.fencing.kernel.SystemCalls;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.model.ServiceId;
+import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
 import org.quorate.testing.Patience;
 

@@ -14,12 +14,12 @@ import org.quorate.bench.clusterfs.Client;
 import org.quorate.bench.clusterfs.FilledDatabase;
 import org.quorate.bench.node.ApiProgram;
 import org.quorate.bench.node.BareServer;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.bare.BarePlan;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
 
 /** One node with {@code quorate-clusterfs}, {@code quorate-api} and many guests on paper. */
 final class ApiNode implements AutoCloseable {

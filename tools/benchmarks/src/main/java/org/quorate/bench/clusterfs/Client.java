@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.bench.node.Measure;
 import org.quorate.bench.node.NodeProgram;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.bare.BareNode;
+import org.quorate.lab.report.LabFailure;
 
 /** Runs a program that measures in a node, and reads what it measured. */
 public final class Client {

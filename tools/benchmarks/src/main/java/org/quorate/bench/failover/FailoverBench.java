@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.bench.clusterfs.Machine;
-import org.quorate.lab.Progress;
 import org.quorate.lab.cluster.FenceDevices;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.demo.Failover;
@@ -20,6 +19,7 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 

@@ -11,12 +11,12 @@ import java.util.Optional;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.ProcessId;
+import org.quorate.lab.report.LabFailure;
 import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 

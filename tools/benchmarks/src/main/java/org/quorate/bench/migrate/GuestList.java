@@ -1,9 +1,9 @@
 package org.quorate.bench.migrate;
 
 import java.time.Duration;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.plan.LabNode;
+import org.quorate.lab.report.LabFailure;
 
 /** How long {@code qm list} takes on a node with many guests. */
 final class GuestList {

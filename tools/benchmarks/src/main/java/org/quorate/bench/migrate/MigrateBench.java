@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.bench.clusterfs.Machine;
-import org.quorate.lab.LabFailure;
-import org.quorate.lab.Progress;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
+import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
 
 /** Bare nodes that run. {@link #make} gives them without any daemon; {@link #start} starts all. */
 public final class BareCluster implements AutoCloseable {

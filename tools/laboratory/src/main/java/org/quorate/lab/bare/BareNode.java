@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.report.LabFailure;
 
 /** One bare node: the process that holds its namespaces, its Corosync and its daemon. */
 public final class BareNode {

@@ -1,7 +1,7 @@
 package org.quorate.lab.bare;
 
 import java.nio.file.Path;
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * Bare nodes on paper.

@@ -15,9 +15,9 @@ import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.power.PowerSwitch;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
+import org.quorate.lab.process.Programs;
 import org.quorate.lab.process.Waiting;
-import org.quorate.lab.setup.Programs;
-import org.quorate.lab.supervisor.Events;
+import org.quorate.lab.report.Events;
 
 /** Keeps an {@code ipmi_sim} running for every node that has mains power. */
 public final class Bmcs {

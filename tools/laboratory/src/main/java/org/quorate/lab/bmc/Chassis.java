@@ -16,7 +16,7 @@ import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.power.PowerSwitch;
-import org.quorate.lab.supervisor.Events;
+import org.quorate.lab.report.Events;
 
 /**
  * Answers the BMCs' script {@code chassis} on a loopback port in the BMCs' namespace. The power

@@ -12,8 +12,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
-import org.quorate.lab.LabFailure;
-import org.quorate.lab.Progress;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
@@ -21,6 +19,8 @@ import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
+import org.quorate.lab.report.Progress;
 
 /** Forms the lab's cluster with the commands that an administrator types. */
 public final class Formation {

@@ -2,11 +2,11 @@ package org.quorate.lab.cluster;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.ProcessId;
+import org.quorate.lab.report.LabFailure;
 
 /** Runs commands in nodes, as root. */
 public final class NodeShell {

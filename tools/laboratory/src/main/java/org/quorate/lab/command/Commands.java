@@ -1,7 +1,7 @@
 package org.quorate.lab.command;
 
 import java.io.PrintWriter;
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;

@@ -2,11 +2,11 @@ package org.quorate.lab.command;
 
 import java.util.List;
 import java.util.Map;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.network.Cut;
 import org.quorate.lab.network.Cuts;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.report.LabFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

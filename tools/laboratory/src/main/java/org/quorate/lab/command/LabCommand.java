@@ -2,11 +2,11 @@ package org.quorate.lab.command;
 
 import java.io.PrintStream;
 import java.util.concurrent.Callable;
-import org.quorate.lab.Progress;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.LabState;
 import org.quorate.lab.supervisor.SupervisorClient;
 import picocli.CommandLine.Option;

@@ -2,9 +2,9 @@ package org.quorate.lab.command;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.quorate.lab.Progress;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

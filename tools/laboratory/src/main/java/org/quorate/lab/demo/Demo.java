@@ -7,8 +7,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.lab.LabFailure;
-import org.quorate.lab.Progress;
 import org.quorate.lab.cluster.FenceDevices;
 import org.quorate.lab.cluster.Formation;
 import org.quorate.lab.heartbeat.BootBeats;
@@ -20,6 +18,8 @@ import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
+import org.quorate.lab.report.Progress;
 import org.quorate.lab.supervisor.SupervisorClient;
 
 /** A guest survives the failure of its node, with measured seconds. */

@@ -3,12 +3,12 @@ package org.quorate.lab.demo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.quorate.lab.Progress;
 import org.quorate.lab.cluster.Formation;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.Progress;
 import org.quorate.lab.supervisor.Request.Operation;
 import org.quorate.lab.supervisor.SupervisorClient;
 

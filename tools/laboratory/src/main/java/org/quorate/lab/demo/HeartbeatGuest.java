@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.heartbeat.DiskRecord;
 import org.quorate.lab.heartbeat.GuestImages;
@@ -15,6 +14,7 @@ import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
 
 /** A guest that writes its heartbeat to its disk and tells of every foreign write. */
 public final class HeartbeatGuest {

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.cluster.Members;
 import org.quorate.lab.heartbeat.DiskRecord;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * Looks at the survivors after a node has failed, from outside, and notes when something has

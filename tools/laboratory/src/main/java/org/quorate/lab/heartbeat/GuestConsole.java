@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 
 /** A guest's serial console: a Unix socket that QEMU offers in the guest's node. */
 public final class GuestConsole implements AutoCloseable {

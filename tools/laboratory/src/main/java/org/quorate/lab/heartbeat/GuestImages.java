@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.GZIPOutputStream;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.CommandLock;
-import org.quorate.lab.setup.Programs;
+import org.quorate.lab.process.Programs;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * The kernel and initramfs of the heartbeat guest, in the nodes' /mnt/shared/heartbeat. The kernel

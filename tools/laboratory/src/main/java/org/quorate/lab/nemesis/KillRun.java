@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.bare.BarePlan;
 import org.quorate.lab.history.Check;
 import org.quorate.lab.history.Checker;
 import org.quorate.lab.history.Verdict;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * SIGKILL of a daemon at random moments under load. After each the daemon must start, so its

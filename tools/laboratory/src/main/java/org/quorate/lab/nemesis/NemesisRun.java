@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.function.Consumer;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.bare.BarePlan;
 import org.quorate.lab.history.Checker;
 import org.quorate.lab.history.History;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
 
 /** Clients write and read on all nodes while one node after another is hurt. */
 public final class NemesisRun {

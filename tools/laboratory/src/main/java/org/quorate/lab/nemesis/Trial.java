@@ -2,10 +2,10 @@ package org.quorate.lab.nemesis;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BarePlan;
 import org.quorate.lab.history.Verdict;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * What every run has: nodes of its own under load, a history that is written, logs that are kept

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.history.History;
+import org.quorate.lab.report.LabFailure;
 
 /** Clients on every node, and what the nodes hold of what they wrote. */
 final class Workload implements AutoCloseable {

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.ProcessId;
+import org.quorate.lab.report.LabFailure;
 
 /** Named network namespaces. */
 public final class Namespaces {

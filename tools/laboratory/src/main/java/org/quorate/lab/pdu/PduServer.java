@@ -6,13 +6,13 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Optional;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Pdu;
 import org.quorate.lab.power.PowerSwitch;
-import org.quorate.lab.supervisor.Events;
+import org.quorate.lab.report.Events;
+import org.quorate.lab.report.LabFailure;
 
 /** One PDU on the management network; its outlets really feed the nodes. */
 public final class PduServer {

@@ -1,6 +1,6 @@
 package org.quorate.lab.plan;
 
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * One node of the lab.

@@ -3,7 +3,7 @@ package org.quorate.lab.plan;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * A lab of {@code size} nodes.

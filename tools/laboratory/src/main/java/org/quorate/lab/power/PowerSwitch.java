@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.network.Switch;
 import org.quorate.lab.plan.LabNode;
@@ -21,6 +20,7 @@ import org.quorate.lab.plan.Pdu;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * The power of the lab's nodes. Each has two power supplies, one on each PDU, which also feed its

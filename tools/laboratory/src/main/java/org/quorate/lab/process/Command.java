@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * A command, run to its end within a time limit.

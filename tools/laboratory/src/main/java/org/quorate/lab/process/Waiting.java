@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * A wait with a limit.

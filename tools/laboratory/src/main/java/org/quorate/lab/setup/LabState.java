@@ -3,9 +3,9 @@ package org.quorate.lab.setup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.report.LabFailure;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -12,6 +12,7 @@ import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.process.Programs;
 
 /**
  * A node's disk: what survives its power cycles. Its /etc starts with what programs need from the

@@ -9,7 +9,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.network.Switch;
 import org.quorate.lab.plan.LabPaths;
@@ -19,6 +18,7 @@ import org.quorate.lab.process.CommandLock;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Processes;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
 import org.quorate.lab.supervisor.SupervisorClient;
 
 /** Takes a lab down so that nothing of it is left outside its state directory. */

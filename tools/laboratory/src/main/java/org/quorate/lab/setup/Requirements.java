@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Processes;
+import org.quorate.lab.report.LabFailure;
 
 /**
  * What a machine must offer; each miss is one sentence with the remedy, before anything is made.

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.process.Programs;
 
 /** Passwords that the lab makes up. */
 public final class Secrets {

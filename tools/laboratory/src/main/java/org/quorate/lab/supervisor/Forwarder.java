@@ -8,11 +8,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.Semaphore;
-import org.quorate.lab.LabFailure;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.report.LabFailure;
 
 /** Leads a port of the host's 127.0.0.1 to the API of a node. */
 final class Forwarder {

@@ -16,7 +16,7 @@ import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.power.PowerSwitch;
 import org.quorate.lab.process.ProcessId;
-import org.quorate.lab.supervisor.Events;
+import org.quorate.lab.report.Events;
 import org.quorate.lab.watchdog.WatchdogTimer.Armed;
 import org.quorate.lab.watchdog.WatchdogTimer.Disarmed;
 import org.quorate.lab.watchdog.WatchdogTimer.Expired;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 
 class LabPlanTest {
   @Test

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.quorate.lab.LabFailure;
+import org.quorate.lab.report.LabFailure;
 
 class CommandTest {
   @Test

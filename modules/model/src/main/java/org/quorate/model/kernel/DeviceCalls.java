@@ -1,4 +1,4 @@
-package org.quorate.fencing.kernel;
+package org.quorate.model.kernel;
 
 /** What a driver needs of the kernel. A failure is the negative errno of errno(3). */
 public interface DeviceCalls {

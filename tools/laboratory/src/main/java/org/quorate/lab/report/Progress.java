@@ -1,4 +1,4 @@
-package org.quorate.lab;
+package org.quorate.lab.report;
 
 import java.io.PrintStream;
 import java.util.concurrent.Callable;

@@ -1,4 +1,4 @@
-package org.quorate.fencing.kernel;
+package org.quorate.model.kernel;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
@@ -52,17 +52,17 @@ public final class SystemCalls implements DeviceCalls {
 
   private static final int O_RDWR = 2;
   private static final int O_CLOEXEC = 0x80000;
-  static final int CLOCK_BOOTTIME = 7;
+  public static final int CLOCK_BOOTTIME = 7;
   private static final short POLLIN = 1;
 
   /** The same on every architecture (asm-generic/unistd.h, Linux 5.3 and later). */
   private static final long SYS_PIDFD_OPEN = 434;
 
   private static final long SYS_PIDFD_SEND_SIGNAL = 424;
-  static final int SIGKILL = 9;
+  public static final int SIGKILL = 9;
 
   /** A function of the C library; its first argument is where errno is kept. */
-  static MethodHandle call(String name, FunctionDescriptor type, Linker.Option... options) {
+  public static MethodHandle call(String name, FunctionDescriptor type, Linker.Option... options) {
     Linker.Option[] all = new Linker.Option[options.length + 1];
     System.arraycopy(options, 0, all, 0, options.length);
     all[options.length] = Linker.Option.captureCallState("errno");
@@ -225,11 +225,11 @@ public final class SystemCalls implements DeviceCalls {
     }
   }
 
-  static int errno(MemorySegment state) {
+  public static int errno(MemorySegment state) {
     return (int) ERRNO.get(state, 0L);
   }
 
-  static IllegalStateException impossible(Throwable t) {
+  public static IllegalStateException impossible(Throwable t) {
     return new IllegalStateException("a system call could not be made", t);
   }
 }

@@ -1,10 +1,12 @@
-package org.quorate.cli.output;
+package org.quorate.cli.schema;
 
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.Session;
-import org.quorate.cli.schema.ApiCommand;
+import org.quorate.cli.output.DataText;
+import org.quorate.cli.output.TextStyle;
+import org.quorate.cli.output.YamlText;
 import picocli.CommandLine;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;

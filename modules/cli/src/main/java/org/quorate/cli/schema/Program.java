@@ -1,4 +1,4 @@
-package org.quorate.cli;
+package org.quorate.cli.schema;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package org.quorate.lab;
+package org.quorate.lab.report;
 
 /** The lab cannot do what was asked: the message is one sentence with the remedy, for the user. */
 public final class LabFailure extends RuntimeException {

@@ -1,4 +1,4 @@
-package org.quorate.lab.setup;
+package org.quorate.lab.process;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
-import org.quorate.lab.Lab;
 
 /** Files that the lab carries in its jar, and files that only root may read. */
 public final class Programs {
@@ -16,7 +15,7 @@ public final class Programs {
 
   /** The bytes of the resource {@code name}, for example {@code node/init}. */
   public static byte[] resource(String name) throws IOException {
-    try (InputStream in = Lab.class.getResourceAsStream(name)) {
+    try (InputStream in = Programs.class.getResourceAsStream("/org/quorate/lab/" + name)) {
       return Objects.requireNonNull(in, name).readAllBytes();
     }
   }

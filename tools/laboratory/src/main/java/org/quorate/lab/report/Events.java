@@ -1,4 +1,4 @@
-package org.quorate.lab.supervisor;
+package org.quorate.lab.report;
 
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;

@@ -1,4 +1,4 @@
-package org.quorate.ha.files;
+package org.quorate.ha.fencing.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ha.files.HaFiles;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.tree.Tree;
 

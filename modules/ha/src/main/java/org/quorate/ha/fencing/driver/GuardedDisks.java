@@ -1,4 +1,4 @@
-package org.quorate.ha.files;
+package org.quorate.ha.fencing.driver;
 
 import java.io.IOException;
 import java.util.HashMap;
@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.quorate.fencing.storage.ScsiDisks;
-import org.quorate.ha.fencing.driver.StorageAgent;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.InvalidInput;

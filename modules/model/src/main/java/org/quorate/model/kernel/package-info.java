@@ -1,0 +1,3 @@
+/** System calls that the JDK does not offer. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.model.kernel;
