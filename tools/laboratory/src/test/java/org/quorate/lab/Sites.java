@@ -9,6 +9,7 @@ import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.plan.Pdu;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 
@@ -20,8 +21,9 @@ final class Sites {
   private Sites() {}
 
   /**
-   * From now on neither hears the other, nor reaches its BMCs. Returns when the switch has dropped
-   * a frame between them.
+   * Cuts all traffic between two sites, including that to the other site's fence devices. The lab's
+   * PDUs feed all nodes, so neither site reaches them. Returns when the switch has dropped a frame
+   * between the sites.
    */
   static void part(List<LabNode> here, List<LabNode> there) {
     apply(rules(here, there) + rules(there, here));
@@ -43,7 +45,9 @@ final class Sites {
             ports(from, List.of(Network.values())),
             ports(to, List.of(Network.values())),
             ports(from, List.of(Network.MANAGEMENT)),
-            to.stream().map(LabNode::bmcAddress).collect(Collectors.joining(", ")));
+            Stream.concat(
+                    to.stream().map(LabNode::bmcAddress), Stream.of(Pdu.values()).map(Pdu::address))
+                .collect(Collectors.joining(", ")));
   }
 
   private static String ports(List<LabNode> nodes, List<Network> networks) {
