@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
@@ -232,5 +233,30 @@ public class ConfigStore {
     } catch (NoSuchFileException | NotDirectoryException absent) {
       return List.of();
     }
+  }
+
+  /** The guest's configuration; refused when the guest is unknown or another node's. */
+  public VmConfig require(VmId vmid) throws IOException {
+    Optional<VmConfig> config = read(vmid);
+    if (config.isPresent()) {
+      return config.get();
+    }
+    NodeName owner = everywhere().get(vmid);
+    throw new Refused(
+        owner == null
+            ? "VM " + vmid + " does not exist"
+            : "VM " + vmid + " is on node '" + owner + "', not on '" + node + "'");
+  }
+
+  /** The configuration of a guest of this or another node; empty when none has it. */
+  public Optional<VmConfig> readOnAnyNode(VmId vmid) throws IOException {
+    Optional<VmConfig> here = read(vmid);
+    NodeName owner = here.isPresent() ? null : everywhere().get(vmid);
+    return owner == null ? here : read(owner, vmid);
+  }
+
+  /** The configuration of a guest of this or another node; refused when none has it. */
+  public VmConfig requireOnAnyNode(VmId vmid) throws IOException {
+    return readOnAnyNode(vmid).orElseThrow(() -> new Refused("VM " + vmid + " does not exist"));
   }
 }

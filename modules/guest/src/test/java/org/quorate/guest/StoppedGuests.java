@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Assumptions;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -41,7 +41,7 @@ public final class StoppedGuests {
     Path cfg = dir.resolve("pve/storage.cfg");
     Files.writeString(
         cfg, storage("store") + storage("other") + storage("sharing").replaceFirst("dir", "btrfs"));
-    guests = new Guests(at(), Cluster.ALONE, Quorum.of(Cluster.ALONE::quorate));
+    guests = new Guests(wiring());
   }
 
   private String storage(String name) {
@@ -53,22 +53,19 @@ public final class StoppedGuests {
   }
 
   /** What operations on its guests work with. */
-  public Workplace at() {
-    Workplace at =
-        Workplace.of(
-            TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run")),
-            new Storages(dir.resolve("pve/storage.cfg"), NODE));
-    return new Workplace(
-        at.settings(),
-        stores.apply(at.settings().nodes(), NODE),
-        at.storages(),
-        at.files(),
-        at.locks(),
-        at.taps(),
-        at.probe(),
-        at.replicas(),
-        at.courtesy(),
-        at.postStops());
+  public GuestWiring wiring() {
+    return wiring(Quorum.of(Cluster.ALONE::quorate));
+  }
+
+  /** The same with another quorum. */
+  public GuestWiring wiring(Quorum quorum) {
+    GuestSettings settings = TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run"));
+    return new GuestWiring(
+        settings,
+        stores.apply(settings.nodes(), NODE),
+        new Storages(dir.resolve("pve/storage.cfg"), NODE),
+        Cluster.ALONE,
+        quorum);
   }
 
   /** The guest's configuration file. */

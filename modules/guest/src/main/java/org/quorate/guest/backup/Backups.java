@@ -18,7 +18,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.PackedCopy;
@@ -27,7 +31,7 @@ import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.runtime.GuestFreeze;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Progress;
@@ -44,6 +48,7 @@ import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.Receiving;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +56,6 @@ import org.slf4j.LoggerFactory;
 /** Guests as files, made while they run. */
 public final class Backups {
   private static final Logger log = LoggerFactory.getLogger(Backups.class);
-  public static final String LOCK = "backup";
 
   /** Without quorum a configuration cannot be unlocked. */
   private static final Duration AGAIN = Duration.ofSeconds(20);
@@ -59,10 +63,29 @@ public final class Backups {
   /** The guest is paused while its EFI variables and TPM state, a few MiB, are copied. */
   private static final Duration STATE_COPY_TIMEOUT = Duration.ofSeconds(30);
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final GuestFreeze guestFreeze;
+  private final ActiveVolumes activeVolumes;
 
-  public Backups(Workplace at) {
-    this.at = at;
+  public Backups(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      GuestFreeze guestFreeze,
+      ActiveVolumes activeVolumes) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+    this.processes = processes;
+    this.guestFreeze = guestFreeze;
+    this.activeVolumes = activeVolumes;
   }
 
   /**
@@ -83,7 +106,7 @@ public final class Backups {
    */
   public VolumeId take(VmId vmid, Wish wish, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
-    DirectoryFiles files = at.storages().files(wish.storage());
+    DirectoryFiles files = storages.files(wish.storage());
     VmConfig config = lock(vmid);
     try {
       String name = freeName(files, wish.storage(), vmid, now);
@@ -97,8 +120,7 @@ public final class Backups {
         writer.finish(BackupVerification.reporting("computing the digest of", progress));
         archive.keep();
         // Older backups may be pruned next, so the new name has to be durable too.
-        try (DurableWrites named =
-            DurableWrites.toNew(at.storages().path(archive.id()).toString())) {
+        try (DurableWrites named = DurableWrites.toNew(storages.path(archive.id()).toString())) {
           named.confirm();
         }
         progress.line("archive file size: " + (channel.size() >> 20) + " MiB");
@@ -124,20 +146,20 @@ public final class Backups {
       BackupArchive.Writer writer, Path file, DirectoryFiles files, String name) {}
 
   private VmConfig lock(VmId vmid) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
-      at.store().write(vmid, config.with("lock", LOCK));
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, false);
+      store.write(vmid, config.with("lock", ConfigLock.BACKUP));
       return config;
     }
   }
 
   private void unlock(VmId vmid) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      new ActiveVolumes(at).release(vmid);
-      VmConfig config = at.config(vmid);
-      if (config.get("lock").filter(LOCK::equals).isPresent()) {
-        at.store().write(vmid, config.without("lock"));
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      activeVolumes.release(vmid);
+      VmConfig config = store.require(vmid);
+      if (config.get("lock").filter(ConfigLock.BACKUP::equals).isPresent()) {
+        store.write(vmid, config.without("lock"));
       }
     }
   }
@@ -161,12 +183,12 @@ public final class Backups {
       }
       VolumeId id = drive.volume().get();
       Volume volume =
-          at.storages()
+          storages
               .find(id)
               .orElseThrow(() -> new Refused(drive.key() + ": '" + id + "' does not exist"));
-      new VolumeChains(at.storages()).require(VolumeChains.Operation.BACK_UP, id);
+      new VolumeChains(storages).require(VolumeChains.Operation.BACK_UP, id);
       progress.line("include disk '" + drive.key() + "' '" + id + "' " + volume.size());
-      disks.add(new Disk(drive.key(), volume, at.storages().open(id), drive.bus().isGuests()));
+      disks.add(new Disk(drive.key(), volume, storages.open(id), drive.bus().isGuests()));
     }
     return disks;
   }
@@ -175,8 +197,8 @@ public final class Backups {
       throws IOException, InterruptedException {
     List<Disk> disks = disks(config, progress);
     Map<String, Receiving> aside = new HashMap<>();
-    try (StorageDaemon daemon = StorageDaemon.start(at.settings().run())) {
-      if (at.process(vmid).isEmpty()) {
+    try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
+      if (processes.find(vmid).isEmpty()) {
         for (Disk disk : disks) {
           write(daemon.blocks(), opened(daemon, disk, disk.image()), disk, wish, target, progress);
         }
@@ -185,7 +207,7 @@ public final class Backups {
       for (Disk disk : disks) {
         aside.put(disk.key(), target.files().receive(Content.BACKUP, target.name()));
       }
-      Blocks blocks = at.blocks(vmid);
+      Blocks blocks = processes.blocks(vmid);
       try (PointInTimeView moment = PointInTimeView.prepare(blocks, drives(disks, aside))) {
         take(moment, vmid, config, disks, aside, progress);
         for (Disk disk : disks) {
@@ -249,7 +271,7 @@ public final class Backups {
             }
           }
         };
-    new GuestFreeze(at).during(vmid, config, progress, () -> moment.take(copyState));
+    guestFreeze.during(vmid, config, progress, () -> moment.take(copyState));
   }
 
   /** Copies a disk that a program has open, which writes nothing at the moment. */
@@ -293,7 +315,7 @@ public final class Backups {
       return;
     }
     log.info("VM {}: the backup that was being made is given up", vmid);
-    new GuestFreeze(at).recoverUnmarked(vmid, at.config(vmid));
+    guestFreeze.recoverUnmarked(vmid, store.require(vmid));
     Thread.ofVirtual()
         .name("backup-" + vmid)
         .start(
@@ -311,25 +333,25 @@ public final class Backups {
   /** Ends what keeps guests that do not run from their disks, since a daemon died saving them. */
   public void letGo() {
     try {
-      StorageDaemon.endLeftOver(at.settings().run());
+      StorageDaemon.endLeftOver(settings.run());
     } catch (IOException left) {
       log.warn("a backup that is given up may still have its disks: {}", left.getMessage());
     }
   }
 
   private boolean isLocked(VmId vmid) throws IOException {
-    return at.store()
+    return store
         .read(vmid)
         .flatMap(config -> config.get("lock"))
-        .filter(LOCK::equals)
+        .filter(ConfigLock.BACKUP::equals)
         .isPresent();
   }
 
   private boolean ended(VmId vmid) throws InterruptedException {
     try {
       if (isLocked(vmid)) {
-        if (at.process(vmid).isPresent()) {
-          Blocks blocks = at.blocks(vmid);
+        if (processes.find(vmid).isPresent()) {
+          Blocks blocks = processes.blocks(vmid);
           PackedCopy.release(blocks);
           PointInTimeView.release(blocks);
         }

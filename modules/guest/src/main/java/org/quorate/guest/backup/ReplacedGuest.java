@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
@@ -26,7 +25,7 @@ import org.quorate.storage.archive.BackupArchive;
  *
  * @param config before the restore; empty if there was no such guest
  */
-record ReplacedGuest(Workplace at, VmId vmid, VmConfig config) {
+record ReplacedGuest(DiskSnapshots diskSnapshots, VmId vmid, VmConfig config) {
   /** All volumes that the guest owns. */
   Set<VolumeId> volumes() {
     return GuestDisks.owned(vmid, config);
@@ -109,7 +108,7 @@ record ReplacedGuest(Workplace at, VmId vmid, VmConfig config) {
   private void deleteSnapshot(VolumeId disk, String name, Progress progress)
       throws InterruptedException {
     try {
-      new DiskSnapshots(at).delete(vmid, new TreeMap<>(Map.of("disk", disk)), name);
+      diskSnapshots.delete(vmid, new TreeMap<>(Map.of("disk", disk)), name);
     } catch (IOException | InvalidInput | Refused failed) {
       progress.warn(
           "cannot delete the former snapshot '"

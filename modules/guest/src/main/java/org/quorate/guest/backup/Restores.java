@@ -15,12 +15,17 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.lifecycle.GuestRemoval;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
@@ -37,6 +42,7 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.image.BlockOptions;
+import org.quorate.storage.node.Storages;
 
 /** Guests made from their backups. */
 public final class Restores {
@@ -44,21 +50,89 @@ public final class Restores {
   private static final Set<String> NOT_RESTORED =
       Set.of("lock", "parent", "vmstate", "runningmachine", "runningcpu");
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final Clones clones;
+  private final DiskSnapshots diskSnapshots;
+  private final ActiveVolumes activeVolumes;
+  private final DiskCopy diskCopy;
+  private final GuestDisks guestDisks;
+  private final NewDisks.Factory newDisksFactory;
   private final long bytesPerSecond;
 
-  public Restores(Workplace at) {
-    this(at, 0);
+  public Restores(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      Clones clones,
+      DiskSnapshots diskSnapshots,
+      ActiveVolumes activeVolumes,
+      DiskCopy diskCopy,
+      GuestDisks guestDisks,
+      NewDisks.Factory newDisksFactory) {
+    this(
+        settings,
+        store,
+        storages,
+        locker,
+        processes,
+        clones,
+        diskSnapshots,
+        activeVolumes,
+        diskCopy,
+        guestDisks,
+        newDisksFactory,
+        0);
   }
 
-  private Restores(Workplace at, long bytesPerSecond) {
-    this.at = at;
+  private Restores(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      Clones clones,
+      DiskSnapshots diskSnapshots,
+      ActiveVolumes activeVolumes,
+      DiskCopy diskCopy,
+      GuestDisks guestDisks,
+      NewDisks.Factory newDisksFactory,
+      long bytesPerSecond) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+    this.processes = processes;
+    this.clones = clones;
+    this.diskSnapshots = diskSnapshots;
+    this.activeVolumes = activeVolumes;
+    this.diskCopy = diskCopy;
+    this.guestDisks = guestDisks;
+    this.newDisksFactory = newDisksFactory;
+
     this.bytesPerSecond = bytesPerSecond;
   }
 
   /** The same, writing at most so many bytes a second; 0 for no limit. */
   public Restores limited(long atMost) {
-    return new Restores(at, atMost);
+    return new Restores(
+        settings,
+        store,
+        storages,
+        locker,
+        processes,
+        clones,
+        diskSnapshots,
+        activeVolumes,
+        diskCopy,
+        guestDisks,
+        newDisksFactory,
+        atMost);
   }
 
   /**
@@ -72,7 +146,7 @@ public final class Restores {
 
   /** Where a backup lies on this node. */
   public Path file(VolumeId backup) throws IOException {
-    return at.storages().path(backup);
+    return storages.path(backup);
   }
 
   /**
@@ -89,18 +163,18 @@ public final class Restores {
     var readable = config(archive);
     BackupVerification.requireValidDisks(archive);
     if (wish.storage().isPresent()) {
-      at.storages().requireImages(wish.storage().get());
+      storages.requireImages(wish.storage().get());
     }
-    if (at.store().everywhere().containsKey(vmid)) {
+    if (store.everywhere().containsKey(vmid)) {
       if (!wish.replace()) {
         throw new Refused(
             "VM " + vmid + " already exists: choose another number, or --force 1 to replace it");
       }
-      VmConfig there = at.config(vmid);
-      Workplace.requireUnlocked(vmid, there, false);
+      VmConfig there = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, there, false);
       GuestRemoval.requireUnprotected(vmid, there, "replace");
-      new GuestDisks(at).requireNoNeed(GuestDisks.owned(vmid, there));
-      if (at.process(vmid).isPresent()) {
+      guestDisks.requireNoNeed(GuestDisks.owned(vmid, there));
+      if (processes.find(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down to replace it");
       }
     }
@@ -112,21 +186,21 @@ public final class Restores {
    */
   public void restore(Path archive, VmId vmid, Wish wish, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       check(archive, vmid, wish);
       try {
         restoreLocked(archive, vmid, wish, progress);
       } finally {
-        new ActiveVolumes(at).release(vmid);
+        activeVolumes.release(vmid);
       }
     }
   }
 
   private void restoreLocked(Path archive, VmId vmid, Wish wish, Progress progress)
       throws IOException, InterruptedException {
-    Optional<VmConfig> before = at.store().read(vmid);
-    ReplacedGuest old = new ReplacedGuest(at, vmid, before.orElseGet(VmConfig::empty));
-    NewDisks allocated = before.isEmpty() ? take(vmid) : NewDisks.of(at, vmid);
+    Optional<VmConfig> before = store.read(vmid);
+    ReplacedGuest old = new ReplacedGuest(diskSnapshots, vmid, before.orElseGet(VmConfig::empty));
+    NewDisks allocated = before.isEmpty() ? take(vmid) : newDisksFactory.of(vmid);
     Set<VolumeId> replaced;
     boolean done = false;
     try {
@@ -152,9 +226,9 @@ public final class Restores {
     }
     allocated.keepAndFree(progress);
     old.deleteSnapshots(replaced, progress);
-    VmConfig config = at.config(vmid);
+    VmConfig config = store.require(vmid);
     if (config.isTemplate()) {
-      new Clones(at).makeTemplate(vmid, config, progress);
+      clones.makeTemplate(vmid, config, progress);
     }
   }
 
@@ -180,7 +254,7 @@ public final class Restores {
 
   private NewDisks take(VmId vmid) throws IOException, InterruptedException {
     try {
-      return NewDisks.ofNew(at, vmid, "create", vmid);
+      return newDisksFactory.ofNew(vmid, "create", vmid);
     } catch (FileAlreadyExistsException meanwhile) {
       throw new Refused("VM " + vmid + " already exists: choose another number");
     }
@@ -204,9 +278,8 @@ public final class Restores {
       Optional<VolumeId> was = drive.volume();
       if (drive.isSeed()) {
         StorageId storage = target(drive.key(), was.orElseThrow(), wish);
-        DiskFormat format =
-            at.storages().format(storage, DirectoryLayout.format(was.orElseThrow()));
-        Volume seed = at.storages().seed(storage, vmid, format, Drive.SEED_SIZE);
+        DiskFormat format = storages.format(storage, DirectoryLayout.format(was.orElseThrow()));
+        Volume seed = storages.seed(storage, vmid, format, Drive.SEED_SIZE);
         if (!old.volumes().contains(seed.id())) {
           allocated.add(seed.id());
         }
@@ -223,7 +296,7 @@ public final class Restores {
     }
     Optional<String> generation = saved.get("vmgenid");
     if (wish.renewed()) {
-      Clones.renew(at, values);
+      Clones.renew(settings, values);
     }
     // The guest's operating system learns from a new generation ID that it went back in time.
     generation.ifPresent(
@@ -239,7 +312,7 @@ public final class Restores {
   private StorageId target(String key, VolumeId was, Wish wish) throws IOException {
     StorageId storage = wish.storage().orElse(was.storage());
     try {
-      at.storages().requireImages(storage);
+      storages.requireImages(storage);
       return storage;
     } catch (InvalidInput unusable) {
       throw new Refused(key + ": " + unusable.getMessage() + "; choose another with --storage");
@@ -256,17 +329,18 @@ public final class Restores {
       Progress progress)
       throws IOException, InterruptedException {
     DiskFormat format =
-        at.storages().format(storage, DirectoryLayout.format(drive.volume().orElseThrow()));
+        storages.format(storage, DirectoryLayout.format(drive.volume().orElseThrow()));
     Volume made =
-        new GuestDisks(at)
-            .allocate(storage, vmid, format, BackupVerification.diskSize(archive, entry), progress);
+        guestDisks.allocate(
+            storage, vmid, format, BackupVerification.diskSize(archive, entry), progress);
     allocated.add(made.id());
     progress.line(drive.key() + ": restoring to '" + made.id() + "', " + made.size());
     Map<String, Object> file = Map.of("driver", "file", "filename", archive.toString());
     Map<String, Object> member = Map.of("driver", "raw", "offset", entry.offset(), "file", file);
     String image =
         BlockOptions.fileName(Map.of("file", member, "backing", BlockOptions.NO_BACKING));
-    new DiskCopy(at, bytesPerSecond)
+    diskCopy
+        .limitedTo(bytesPerSecond)
         .fill(drive.key(), List.of("-f", "qcow2", image), made, progress);
     return made;
   }

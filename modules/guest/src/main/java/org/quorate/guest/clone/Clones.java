@@ -9,18 +9,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Disks;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.volume.DiskCopy;
-import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -34,6 +37,7 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Operation;
 
@@ -46,21 +50,71 @@ public final class Clones {
   /** What locks a template that is being made. */
   private static final String CREATE = "create";
 
-  private final Workplace at;
+  private final GuestSettings guestSettings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final DiskSnapshots diskSnapshots;
+  private final DiskCopy diskCopy;
+  private final NewDisks.Factory newDisksFactory;
   private final DiskCopy copies;
 
-  public Clones(Workplace at) {
-    this(at, 0);
+  public Clones(
+      GuestSettings guestSettings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      DiskSnapshots diskSnapshots,
+      DiskCopy diskCopy,
+      NewDisks.Factory newDisksFactory) {
+    this(
+        guestSettings,
+        store,
+        storages,
+        locker,
+        processes,
+        diskSnapshots,
+        diskCopy,
+        newDisksFactory,
+        0);
   }
 
-  private Clones(Workplace at, long bytesPerSecond) {
-    this.at = at;
-    this.copies = new DiskCopy(at, bytesPerSecond);
+  private Clones(
+      GuestSettings guestSettings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      DiskSnapshots diskSnapshots,
+      DiskCopy diskCopy,
+      NewDisks.Factory newDisksFactory,
+      long bytesPerSecond) {
+    this.guestSettings = guestSettings;
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+    this.processes = processes;
+    this.diskSnapshots = diskSnapshots;
+    this.diskCopy = diskCopy;
+    this.newDisksFactory = newDisksFactory;
+
+    this.copies = diskCopy.limitedTo(bytesPerSecond);
   }
 
   /** The same, copying at most so many bytes a second; 0 for no limit. */
   public Clones limited(long bytesPerSecond) {
-    return new Clones(at, bytesPerSecond);
+    return new Clones(
+        guestSettings,
+        store,
+        storages,
+        locker,
+        processes,
+        diskSnapshots,
+        diskCopy,
+        newDisksFactory,
+        bytesPerSecond);
   }
 
   /**
@@ -109,12 +163,12 @@ public final class Clones {
 
   /** Refuses what {@link #clone(VmId, Wish, Progress)} would refuse, without doing anything. */
   public void check(VmId vmid, Wish wish) throws IOException {
-    VmConfig config = at.config(vmid);
-    Workplace.requireUnlocked(vmid, config, false);
-    if (at.store().everywhere().containsKey(wish.vmid())) {
+    VmConfig config = store.require(vmid);
+    ConfigLock.requireUnlocked(vmid, config, false);
+    if (store.everywhere().containsKey(wish.vmid())) {
       throw taken(wish.vmid());
     }
-    if (at.process(vmid).isPresent()) {
+    if (processes.find(vmid).isPresent()) {
       throw new Refused("VM " + vmid + " is running: shut it down to clone it");
     }
     for (Drive drive : Drive.in(values(vmid, config, wish))) {
@@ -127,7 +181,7 @@ public final class Clones {
       Snapshots.requireComplete(vmid, config, wish.snapshot().get());
     }
     if (wish.storage().isPresent()) {
-      at.storages().requireImages(wish.storage().get());
+      storages.requireImages(wish.storage().get());
     }
     if (wish.target().isPresent()) {
       requireReachable(values(vmid, config, wish), wish, wish.target().get());
@@ -144,7 +198,7 @@ public final class Clones {
       boolean copied = drive.isSeed() || !drive.cdrom();
       StorageId storage =
           wish.storage().filter(wanted -> copied).orElse(drive.volume().get().storage());
-      StorageDefinition definition = at.storages().definition(storage);
+      StorageDefinition definition = storages.definition(storage);
       if (!definition.shared()) {
         throw new Refused(
             drive.key()
@@ -174,9 +228,9 @@ public final class Clones {
   /** Copies a stopped guest with its disks; the copy has addresses and identities of its own. */
   public void clone(VmId vmid, Wish wish, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       check(vmid, wish);
-      VmConfig config = at.config(vmid);
+      VmConfig config = store.require(vmid);
       SortedMap<String, String> values = values(vmid, config, wish);
       NewDisks allocated = take(vmid, wish.vmid());
       boolean done = false;
@@ -200,7 +254,7 @@ public final class Clones {
       }
       progress.line("VM " + wish.vmid() + " is a clone of VM " + vmid);
       if (wish.target().isPresent()) {
-        at.store().handOver(wish.vmid(), wish.target().get());
+        store.handOver(wish.vmid(), wish.target().get());
         progress.line("it is on node '" + wish.target().get() + "'");
       }
     }
@@ -208,7 +262,7 @@ public final class Clones {
 
   private NewDisks take(VmId original, VmId vmid) throws IOException, InterruptedException {
     try {
-      return NewDisks.ofNew(at, vmid, "clone", original);
+      return newDisksFactory.ofNew(vmid, "clone", original);
     } catch (FileAlreadyExistsException meanwhile) {
       throw taken(vmid);
     }
@@ -219,12 +273,12 @@ public final class Clones {
       throws IOException, InterruptedException {
     StorageId target = wish.storage().orElse(volume.storage());
     if (drive.isSeed()) { // written anew at each start
-      Volume seed = at.storages().seed(target, wish.vmid(), DiskFormat.RAW, Drive.SEED_SIZE);
+      Volume seed = storages.seed(target, wish.vmid(), DiskFormat.RAW, Drive.SEED_SIZE);
       allocated.add(seed.id());
       return seed;
     }
-    if (wish.links(drive, volume) && at.storages().links(target)) {
-      Volume linked = at.storages().link(volume, wish.vmid());
+    if (wish.links(drive, volume) && storages.links(target)) {
+      Volume linked = storages.link(volume, wish.vmid());
       allocated.add(linked.id());
       progress.line(drive.key() + ": '" + linked.id() + "' is a linked clone of '" + volume + "'");
       return linked;
@@ -249,10 +303,10 @@ public final class Clones {
   /** qemu-img reads a snapshot inside a qcow2 file only up to the file's present size. */
   private void requireReadable(Drive drive, VolumeId volume, String snapshot)
       throws IOException, InterruptedException {
-    DiskSnapshots snapshots = new DiskSnapshots(at);
+    DiskSnapshots snapshots = diskSnapshots;
     snapshots.requireUnchained(Operation.CLONE_SNAPSHOT, volume, snapshot);
     Optional<DiskSize> then = drive.properties().get("size").map(DiskSize::parse);
-    Optional<DiskSize> now = at.storages().find(volume).map(Volume::size);
+    Optional<DiskSize> now = storages.find(volume).map(Volume::size);
     if (then.isPresent()
         && now.isPresent()
         && then.get().compareTo(now.get()) > 0
@@ -267,11 +321,11 @@ public final class Clones {
     values.remove(TEMPLATE);
     values.put(
         "name", wish.name().orElse("Copy-of-VM-" + values.getOrDefault("name", vmid.toString())));
-    renew(at, values);
+    renew(guestSettings, values);
   }
 
   /** Gives a guest addresses and identities of its own. */
-  public static void renew(Workplace at, SortedMap<String, String> values) {
+  public static void renew(GuestSettings settings, SortedMap<String, String> values) {
     String uuid = UUID.randomUUID().toString();
     values.merge(
         "smbios1",
@@ -282,7 +336,7 @@ public final class Clones {
     String made = "ctime=" + Instant.now().getEpochSecond();
     values.computeIfPresent("meta", (key, old) -> old.replaceFirst("\\bctime=[0-9]+", made));
     for (Net net : Net.in(values)) {
-      MacAddress mac = MacAddress.of(at.settings().macPrefix(), RANDOM.nextInt(1 << 24));
+      MacAddress mac = MacAddress.of(settings.macPrefix(), RANDOM.nextInt(1 << 24));
       values.put("net" + net.index(), net.with(mac).toString());
     }
   }
@@ -292,10 +346,10 @@ public final class Clones {
    * the disks that it got since.
    */
   public void template(VmId vmid, Progress progress) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
-      if (at.process(vmid).isPresent()) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, false);
+      if (processes.find(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down to make it a template");
       }
       if (!config.snapshots().isEmpty()) {
@@ -305,7 +359,7 @@ public final class Clones {
       for (Drive drive : Drive.in(config.values())) {
         Optional<VolumeId> disk = drive.volume().filter(volume -> isDisk(vmid, drive, volume));
         if (disk.isPresent()) {
-          new VolumeChains(at.storages()).require(Operation.TEMPLATE, disk.get());
+          new VolumeChains(storages).require(Operation.TEMPLATE, disk.get());
         }
       }
       makeTemplate(vmid, config, progress);
@@ -317,14 +371,14 @@ public final class Clones {
       throws IOException, InterruptedException {
     List<VolumeId> bases = new ArrayList<>();
     VmConfig template = config.with(TEMPLATE, "1");
-    at.store().write(vmid, template.with("lock", CREATE));
+    store.write(vmid, template.with("lock", CREATE));
     boolean done = false;
     try {
       for (Drive drive : Drive.in(config.values())) {
         Optional<VolumeId> disk = drive.volume().filter(volume -> isDisk(vmid, drive, volume));
-        if (disk.isPresent() && at.storages().links(disk.get().storage())) {
+        if (disk.isPresent() && storages.links(disk.get().storage())) {
           bases.add(disk.get().asBase()); // also when this is ended in the middle
-          Volume base = at.storages().toBase(disk.get());
+          Volume base = storages.toBase(disk.get());
           template = Disks.renamed(template, disk.get(), base);
         }
       }
@@ -332,12 +386,12 @@ public final class Clones {
     } finally {
       if (!done) {
         for (VolumeId base : bases) {
-          if (at.storages().find(base).isPresent()) {
-            at.storages().toDisk(base);
+          if (storages.find(base).isPresent()) {
+            storages.toDisk(base);
           }
         }
       }
-      at.store().conclude(vmid, done ? template : config);
+      store.conclude(vmid, done ? template : config);
     }
     progress.line("VM " + vmid + " is a template");
   }
@@ -345,27 +399,6 @@ public final class Clones {
   /** Whether a daemon that died was making a template of the guest. */
   public static boolean isBegun(VmConfig config) {
     return config.isTemplate() && config.get("lock").filter(CREATE::equals).isPresent();
-  }
-
-  /**
-   * Makes a template's disks ordinary ones, which its guest may write to.
-   *
-   * @param renamed takes them
-   * @return the configuration with them
-   * @throws Refused when linked clones need one; nothing was done
-   */
-  public static VmConfig ordinary(Workplace at, VmId vmid, VmConfig config, List<VolumeId> renamed)
-      throws IOException {
-    List<VolumeId> bases =
-        GuestDisks.owned(vmid, config).stream().filter(VolumeId::isBase).sorted().toList();
-    new GuestDisks(at).requireNoNeed(bases);
-    VmConfig changed = config;
-    for (VolumeId base : bases) {
-      Volume disk = at.storages().toDisk(base);
-      renamed.add(disk.id());
-      changed = Disks.renamed(changed, base, disk);
-    }
-    return changed;
   }
 
   /** Whether a volume is an ordinary disk of the guest; what firmware and TPM keep is copied. */

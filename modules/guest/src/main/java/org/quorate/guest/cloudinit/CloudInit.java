@@ -13,13 +13,18 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.CustomCloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -39,10 +44,29 @@ public final class CloudInit {
   /** For all snippets of a guest together, which must fit on its drive of 4 MiB. */
   private static final ReadLimit SNIPPETS = ReadLimit.mebibytes(3);
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages nodeStorages;
+  private final RunFiles runFiles;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final ActiveVolumes activeVolumes;
 
-  public CloudInit(Workplace at) {
-    this.at = at;
+  public CloudInit(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages nodeStorages,
+      RunFiles runFiles,
+      GuestLocker locker,
+      QemuProcesses processes,
+      ActiveVolumes activeVolumes) {
+    this.settings = settings;
+    this.store = store;
+    this.nodeStorages = nodeStorages;
+    this.runFiles = runFiles;
+    this.locker = locker;
+    this.processes = processes;
+    this.activeVolumes = activeVolumes;
   }
 
   /**
@@ -57,7 +81,7 @@ public final class CloudInit {
 
   /** The options that the guest reads, as its drive has them and as they are now. */
   public List<Row> rows(VmId vmid) throws IOException {
-    SortedMap<String, String> now = read(at.config(vmid));
+    SortedMap<String, String> now = read(store.require(vmid));
     SortedMap<String, String> written = noted(vmid).orElse(now);
     SortedMap<String, String> all = new TreeMap<>(written);
     all.putAll(now);
@@ -77,7 +101,7 @@ public final class CloudInit {
    * @param part {@code user}, {@code network} or {@code meta}
    */
   public String text(VmId vmid, String part) throws IOException {
-    Seed seed = seed(vmid, at.config(vmid));
+    Seed seed = seed(vmid, store.require(vmid));
     Map<String, List<String>> files =
         Map.of(
             "user", List.of("user-data", "openstack/latest/user_data"),
@@ -96,23 +120,23 @@ public final class CloudInit {
    * @throws Refused when it has no such drive
    */
   public void update(VmId vmid) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, false);
       List<Drive> drives = Drive.seen(config.values()).stream().filter(Drive::isSeed).toList();
       if (drives.isEmpty()) {
         throw new Refused(
             "VM " + vmid + " has no cloud-init drive: add one with --ide2 STORAGE:cloudinit");
       }
-      if (at.process(vmid).isEmpty()) {
+      if (processes.find(vmid).isEmpty()) {
         try {
           write(vmid, config);
         } finally {
-          new ActiveVolumes(at).release(vmid);
+          activeVolumes.release(vmid);
         }
         return;
       }
-      try (QmpClient qmp = at.qmp(vmid)) {
+      try (QmpClient qmp = processes.qmp(vmid)) {
         ChangingQemu qemu = new ChangingQemu(qmp);
         for (Drive drive : drives) {
           qemu.medium(drive.key(), Optional.empty());
@@ -120,7 +144,7 @@ public final class CloudInit {
         write(vmid, config);
         for (Drive drive : drives) {
           VolumeId volume = drive.volume().orElseThrow();
-          qemu.medium(drive.key(), Optional.of(at.storages().image(volume)));
+          qemu.medium(drive.key(), Optional.of(nodeStorages.image(volume)));
         }
       }
       note(vmid, config);
@@ -145,18 +169,18 @@ public final class CloudInit {
     for (Drive drive : Drive.seen(config.values())) {
       if (drive.isSeed()) {
         VolumeId volume = drive.volume().orElseThrow();
-        Files.createDirectories(at.settings().run());
-        if (!at.storages().definition(volume.storage()).isDirectory()) { // a file is rewritten
-          at.storages().activate(volume);
+        Files.createDirectories(settings.run());
+        if (!nodeStorages.definition(volume.storage()).isDirectory()) { // a file is rewritten
+          nodeStorages.activate(volume);
         }
-        SeedDrive.write(seed(vmid, config), at.settings().run(), at.storages().image(volume));
+        SeedDrive.write(seed(vmid, config), settings.run(), nodeStorages.image(volume));
       }
     }
   }
 
   /** Keeps what was written, as long as the guest runs. */
   public void note(VmId vmid, VmConfig config) throws IOException {
-    Path file = Path.of(at.files().seed(vmid));
+    Path file = Path.of(runFiles.seed(vmid));
     Files.deleteIfExists(file);
     if (Drive.seen(config.values()).stream().anyMatch(Drive::isSeed)) {
       // A password's hash is among it.
@@ -169,7 +193,7 @@ public final class CloudInit {
   }
 
   private Optional<SortedMap<String, String>> noted(VmId vmid) throws IOException {
-    Path file = Path.of(at.files().seed(vmid));
+    Path file = Path.of(runFiles.seed(vmid));
     return Files.exists(file)
         ? Optional.of(read(VmConfig.parse(ReadLimit.DEFAULT.readBytes(file))))
         : Optional.empty();
@@ -191,7 +215,7 @@ public final class CloudInit {
     long bytes = 0;
     for (var part : CustomCloudInit.parse(config.get("cicustom").orElse("")).entrySet()) {
       VolumeId snippet = part.getValue();
-      Path file = at.storages().path(snippet);
+      Path file = nodeStorages.path(snippet);
       if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
         throw new Refused(
             "cicustom: '%s' cannot be read: put it at '%s', or name another snippet"

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.ZeroFilter;
@@ -14,9 +15,8 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.diskmove.Switchover;
 import org.quorate.guest.diskmove.Switchover.Outcome;
-import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.qemu.BlockNode;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -29,6 +29,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 
 /**
@@ -39,7 +40,10 @@ import org.quorate.storage.node.VolumeChains;
 public final class DiskMove {
   private static final String JOB = "move-";
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final QemuProcesses processes;
+  private final GuestDisks guestDisks;
   private final VmId vmid;
   private final Drive drive;
   private final Progress progress;
@@ -50,22 +54,26 @@ public final class DiskMove {
   /** The first reason why the disk does not move; empty while there is none. */
   private String reason = "";
 
-  DiskMove(Workplace at, VmId vmid, Drive drive, Progress progress) {
+  private DiskMove(Factory factory, VmId vmid, Drive drive, Progress progress) {
     // A name of its own each time: the old node is there until the new one is in use.
     this(
-        at,
+        factory,
         vmid,
         drive,
         progress,
         "drive-" + drive.key() + "-" + Long.toString(System.nanoTime(), Character.MAX_RADIX));
   }
 
-  private DiskMove(Workplace at, VmId vmid, Drive drive, Progress progress, String fresh) {
-    this.at = at;
+  private DiskMove(Factory factory, VmId vmid, Drive drive, Progress progress, String fresh) {
+    this.store = factory.store;
+    this.storages = factory.storages;
+    this.processes = factory.processes;
+    this.guestDisks = factory.guestDisks;
+
     this.vmid = vmid;
     this.drive = drive;
     this.progress = progress;
-    blocks = at.blocks(vmid);
+    blocks = processes.blocks(vmid);
     job = JOB + drive.key();
     this.fresh = fresh;
   }
@@ -83,22 +91,21 @@ public final class DiskMove {
       NewDisks allocated)
       throws IOException, InterruptedException {
     requireKept(drive, "move it");
-    new VolumeChains(at.storages()).require(VolumeChains.Operation.MOVE_RUNNING, old.id());
-    DiskFormat wanted =
-        format.isPresent() ? format.get() : at.storages().format(target, old.format());
-    Volume made = new GuestDisks(at).allocate(target, vmid, wanted, old.size(), progress);
+    new VolumeChains(storages).require(VolumeChains.Operation.MOVE_RUNNING, old.id());
+    DiskFormat wanted = format.isPresent() ? format.get() : storages.format(target, old.format());
+    Volume made = guestDisks.allocate(target, vmid, wanted, old.size(), progress);
     allocated.add(made.id());
-    at.storages().activate(made.id());
+    storages.activate(made.id());
     progress.line(
         drive.key() + ": copying '" + old.id() + "' to '" + made.id() + "', " + old.size());
     String own =
         blocks.top(drive.key()).orElseThrow(() -> new IOException("the VM has no " + drive.key()));
-    Image image = at.storages().image(made.id());
+    Image image = storages.image(made.id());
     boolean equal = false;
     try {
       blocks.add(BlockNode.of(drive, image, fresh));
       ZeroFilter zeros = new ZeroFilter(blocks, job);
-      String first = at.storages().allocatesZeroed(target) ? zeros.insert(fresh) : fresh;
+      String first = storages.allocatesZeroed(target) ? zeros.insert(fresh) : fresh;
       blocks.whileStill(() -> mirror(own, first, "full", bytesPerSecond));
       blocks.await(job, DiskCopy.percent(drive.key(), progress));
       if (!first.equals(fresh)) {
@@ -174,11 +181,11 @@ public final class DiskMove {
   private Outcome carryOut(Switchover stage, VmConfig moved, Whole.Work<VmConfig> stayed)
       throws IOException, InterruptedException {
     switch (stage) {
-      case NAME -> at.store().write(vmid, moved);
+      case NAME -> store.write(vmid, moved);
       case SWITCH -> {
-        return use(CopiedDisks.volume(moved, drive.key()));
+        return use(GuestDisks.volume(moved, drive.key()));
       }
-      case RESTORE -> at.store().conclude(vmid, stayed.run());
+      case RESTORE -> store.conclude(vmid, stayed.run());
       case GIVE_UP -> giveUp();
       case MOVED, STAYED, LATER -> throw new IllegalStateException("it is over");
     }
@@ -187,7 +194,7 @@ public final class DiskMove {
 
   /** Has the guest use the new volume alone. */
   private Outcome use(VolumeId copy) throws IOException, InterruptedException {
-    if (at.process(vmid).isEmpty()) {
+    if (processes.find(vmid).isEmpty()) {
       failed("the VM ended during the move");
       return Outcome.FAILED; // a QEMU that was killed may not have written all of the copy
     }
@@ -213,8 +220,8 @@ public final class DiskMove {
    * @return why it failed; empty when it did not
    */
   private String switchOver(VolumeId copy) throws IOException, InterruptedException {
-    String address = at.storages().address(copy);
-    Map<String, Object> node = BlockNode.of(drive, at.storages().image(copy), fresh);
+    String address = storages.address(copy);
+    Map<String, Object> node = BlockNode.of(drive, storages.image(copy), fresh);
     AtomicReference<String> error = new AtomicReference<>("");
     try (DurableWrites writes = DurableWrites.toExisting(address)) {
       error.set(flushError(writes, node)); // most of it while the guest still runs
@@ -241,7 +248,7 @@ public final class DiskMove {
 
   /** Ends the copy. */
   private void giveUp() throws IOException {
-    if (at.process(vmid).isPresent()) {
+    if (processes.find(vmid).isPresent()) {
       Whole.run(
           () -> {
             blocks.whileStill(() -> blocks.cancel(job));
@@ -251,40 +258,12 @@ public final class DiskMove {
     }
   }
 
-  /**
-   * Ends the moves that a daemon left: the guest uses the volume that its configuration names, and
-   * a copy that it does not name is freed. Call with the guest's lock held.
-   *
-   * @param told hears what became of each disk
-   * @throws IOException when one has to wait
-   */
-  public static void endLeftOver(Workplace at, VmId vmid, Consumer<String> told)
-      throws IOException, InterruptedException {
-    Blocks blocks = at.blocks(vmid);
-    Set<String> jobs = blocks.jobs();
-    for (Drive drive : Drive.seen(at.config(vmid).values())) {
-      // A move with a filter has no job for a moment, between its two mirrors.
-      boolean begun =
-          jobs.contains(JOB + drive.key()) || new ZeroFilter(blocks, JOB + drive.key()).isLeft();
-      if (drive.volume().isPresent() && begun) {
-        String used = blocks.top(drive.key()).orElse("");
-        String copy =
-            blocks.nodes().stream()
-                .filter(
-                    node -> node.matches("drive-" + drive.key() + "(-.*)?") && !node.equals(used))
-                .findFirst()
-                .orElse(used);
-        told.accept(new DiskMove(at, vmid, drive, Progress.SILENT, copy).takeOver(used));
-      }
-    }
-  }
-
   private String takeOver(String used) throws IOException, InterruptedException {
-    VmConfig config = at.config(vmid);
+    VmConfig config = store.require(vmid);
     VolumeId named = drive.volume().orElseThrow();
     String file = blocks.file(fresh);
-    boolean namesCopy = Image.isShownAs(at.storages().address(named), file);
-    at.store().write(vmid, config); // without quorum this fails at once, and holds nobody up
+    boolean namesCopy = Image.isShownAs(storages.address(named), file);
+    store.write(vmid, config); // without quorum this fails at once, and holds nobody up
     Switchover end =
         run(Switchover.takenOver(namesCopy), config, () -> namesCopy ? with(config, used) : config);
     if (end == Switchover.LATER) {
@@ -293,11 +272,11 @@ public final class DiskMove {
     if (end == Switchover.MOVED) {
       return drive.key() + " is on '" + named + "': its move is done";
     }
-    Set<VolumeId> kept = GuestDisks.owned(vmid, at.config(vmid));
-    for (VolumeId volume : at.storages().of(vmid)) {
+    Set<VolumeId> kept = GuestDisks.owned(vmid, store.require(vmid));
+    for (VolumeId volume : storages.of(vmid)) {
       if (kept.stream().noneMatch(volume::isSameAs)
-          && Image.isShownAs(at.storages().address(volume), file)) {
-        at.storages().free(volume);
+          && Image.isShownAs(storages.address(volume), file)) {
+        storages.free(volume);
       }
     }
     return drive.key() + " stays where it is: its move is given up";
@@ -311,9 +290,8 @@ public final class DiskMove {
           option.getKey().startsWith("unused")
               ? GuestDisks.volumeOf(option.getValue())
               : Optional.empty();
-      if (id.isPresent() && Image.isShownAs(at.storages().address(id.get()), file)) {
-        Volume old =
-            at.storages().find(id.get()).orElseThrow(() -> new IOException(file + " is gone"));
+      if (id.isPresent() && Image.isShownAs(storages.address(id.get()), file)) {
+        Volume old = storages.find(id.get()).orElseThrow(() -> new IOException(file + " is gone"));
         return Disks.renamed(config.without(option.getKey()), drive.volume().orElseThrow(), old);
       }
     }
@@ -323,5 +301,41 @@ public final class DiskMove {
             + file
             + "'";
     throw new IOException(reason);
+  }
+
+  /** Creates instances from the dependencies that they share. */
+  public record Factory(
+      ConfigStore store, Storages storages, QemuProcesses processes, GuestDisks guestDisks) {
+    public DiskMove create(VmId vmid, Drive drive, Progress progress) {
+      return new DiskMove(this, vmid, drive, progress);
+    }
+
+    /**
+     * Ends the moves that a daemon left: the guest uses the volume that its configuration names,
+     * and a copy that it does not name is freed. Call with the guest's lock held.
+     *
+     * @param told hears what became of each disk
+     * @throws IOException when one has to wait
+     */
+    public void endLeftOver(VmId vmid, Consumer<String> told)
+        throws IOException, InterruptedException {
+      Blocks blocks = processes.blocks(vmid);
+      Set<String> jobs = blocks.jobs();
+      for (Drive drive : Drive.seen(store.require(vmid).values())) {
+        // A move with a filter has no job for a moment, between its two mirrors.
+        boolean begun =
+            jobs.contains(JOB + drive.key()) || new ZeroFilter(blocks, JOB + drive.key()).isLeft();
+        if (drive.volume().isPresent() && begun) {
+          String used = blocks.top(drive.key()).orElse("");
+          String copy =
+              blocks.nodes().stream()
+                  .filter(
+                      node -> node.matches("drive-" + drive.key() + "(-.*)?") && !node.equals(used))
+                  .findFirst()
+                  .orElse(used);
+          told.accept(new DiskMove(this, vmid, drive, Progress.SILENT, copy).takeOver(used));
+        }
+      }
+    }
   }
 }

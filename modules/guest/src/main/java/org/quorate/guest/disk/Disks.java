@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Pending;
@@ -12,7 +15,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.diskmove.Switchover;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
@@ -28,26 +31,89 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /** What is done with a guest's disks as they are: they grow and move. */
 public final class Disks {
-  private final Workplace at;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final Reassignment reassignment;
+  private final ActiveVolumes activeVolumes;
+  private final DiskCopy diskCopy;
+  private final GuestDisks guestDisks;
+  private final NewDisks.Factory newDisksFactory;
+  private final DiskMove.Factory diskMoveFactory;
   private final DiskCopy copies;
   private final long bytesPerSecond;
 
-  public Disks(Workplace at) {
-    this(at, 0);
+  public Disks(
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      Reassignment reassignment,
+      ActiveVolumes activeVolumes,
+      DiskCopy diskCopy,
+      GuestDisks guestDisks,
+      NewDisks.Factory newDisksFactory,
+      DiskMove.Factory diskMoveFactory) {
+    this(
+        store,
+        storages,
+        locker,
+        processes,
+        reassignment,
+        activeVolumes,
+        diskCopy,
+        guestDisks,
+        newDisksFactory,
+        diskMoveFactory,
+        0);
   }
 
-  private Disks(Workplace at, long bytesPerSecond) {
-    this.at = at;
+  private Disks(
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      Reassignment reassignment,
+      ActiveVolumes activeVolumes,
+      DiskCopy diskCopy,
+      GuestDisks guestDisks,
+      NewDisks.Factory newDisksFactory,
+      DiskMove.Factory diskMoveFactory,
+      long bytesPerSecond) {
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+    this.processes = processes;
+    this.reassignment = reassignment;
+    this.activeVolumes = activeVolumes;
+    this.diskCopy = diskCopy;
+    this.guestDisks = guestDisks;
+    this.newDisksFactory = newDisksFactory;
+    this.diskMoveFactory = diskMoveFactory;
+
     this.bytesPerSecond = bytesPerSecond;
-    this.copies = new DiskCopy(at, bytesPerSecond);
+    this.copies = diskCopy.limitedTo(bytesPerSecond);
   }
 
   /** The same, copying at most so many bytes a second; 0 for no limit. */
   public Disks limited(long atMost) {
-    return new Disks(at, atMost);
+    return new Disks(
+        store,
+        storages,
+        locker,
+        processes,
+        reassignment,
+        activeVolumes,
+        diskCopy,
+        guestDisks,
+        newDisksFactory,
+        diskMoveFactory,
+        atMost);
   }
 
   /**
@@ -67,14 +133,14 @@ public final class Disks {
       Optional<String> digest,
       Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      boolean running = at.process(vmid).isPresent();
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      boolean running = processes.find(vmid).isPresent();
       if (running) {
-        DiskMove.endLeftOver(at, vmid, progress::line);
+        diskMoveFactory.endLeftOver(vmid, progress::line);
       }
-      VmConfig config = at.config(vmid);
+      VmConfig config = store.require(vmid);
       ConfigChange.requireDigest(config, digest);
-      Workplace.requireUnlocked(vmid, config, false);
+      ConfigLock.requireUnlocked(vmid, config, false);
       Drive drive = drive(vmid, config, key);
       Volume old = existing(key, volume(drive));
       boolean template = config.isTemplate();
@@ -93,26 +159,27 @@ public final class Disks {
       }
       if (delete) {
         Protection.requireRemovable(vmid, config, List.of(old.id()));
-        new GuestDisks(at).requireNoNeed(List.of(old.id()));
-        at.storages().requireExclusive("free", old.id(), vmid);
+        guestDisks.requireNoNeed(List.of(old.id()));
+        storages.requireExclusive("free", old.id(), vmid);
       }
       if (running) {
         requireMovableNow(vmid, drive);
       }
       Wish wish = new Wish(target, format, delete);
-      NewDisks allocated = NewDisks.of(at, vmid);
+      NewDisks allocated = newDisksFactory.of(vmid);
       boolean done = false;
       try {
         allocated.replace(delete ? List.of(old.id()) : List.of());
         if (running) {
-          moveNow(vmid, config, new DiskMove(at, vmid, drive, progress), old, wish, allocated);
+          moveNow(
+              vmid, config, diskMoveFactory.create(vmid, drive, progress), old, wish, allocated);
         } else {
           Volume fresh =
               copies.copy(
                   key, old.id(), Optional.empty(), vmid, target, format, allocated::add, progress);
-          if (template && old.id().isBase() && at.storages().links(target)) {
+          if (template && old.id().isBase() && storages.links(target)) {
             allocated.add(fresh.id().asBase());
-            fresh = at.storages().toBase(fresh.id());
+            fresh = storages.toBase(fresh.id());
           }
           VmConfig moved = renamed(config, old.id(), fresh);
           allocated.name(delete ? moved : GuestDisks.withUnused(moved, old.id()), config);
@@ -122,7 +189,7 @@ public final class Disks {
         if (!done) {
           allocated.undo();
         }
-        new ActiveVolumes(at).release(vmid);
+        activeVolumes.release(vmid);
       }
       allocated.keepAndFree(progress);
     }
@@ -131,7 +198,7 @@ public final class Disks {
   /** As {@link Reassignment#give}. */
   public void give(Reassignment.Place from, Reassignment.Place to, Progress progress)
       throws IOException, InterruptedException {
-    new Reassignment(at).give(from, to, progress);
+    reassignment.give(from, to, progress);
   }
 
   /** Where a disk goes, as what, and whether the old volume is freed. */
@@ -154,7 +221,7 @@ public final class Disks {
           move.reason() + "; the VM writes to both volumes until this node can end the move");
     }
     if (wish.delete()) {
-      at.store().write(vmid, moved);
+      store.write(vmid, moved);
     }
   }
 
@@ -202,10 +269,10 @@ public final class Disks {
       throws IOException, InterruptedException {
     boolean added = size.startsWith("+");
     DiskSize given = DiskSize.parse(added ? size.substring(1) : size);
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
       ConfigChange.requireDigest(config, digest);
-      Workplace.requireUnlocked(vmid, config, ignoreLock);
+      ConfigLock.requireUnlocked(vmid, config, ignoreLock);
       VolumeId id = growing(vmid, config, key);
       Volume now = existing(key, id);
       DiskSize wanted = added ? new DiskSize(now.size().bytes() + given.bytes()) : given;
@@ -213,25 +280,25 @@ public final class Disks {
         throw new InvalidInput(
             key + " is " + now.size() + " large and disks only grow: give a larger size, or +SIZE");
       }
-      new GuestDisks(at).requireNoNeed(List.of(id));
-      if (at.process(vmid).isPresent()) {
+      guestDisks.requireNoNeed(List.of(id));
+      if (processes.find(vmid).isPresent()) {
         Drive.of(key, config.get(key).orElse(""))
             .ifPresent(drive -> DiskMove.requireKept(drive, "make it larger"));
       }
       // Without quorum its new size could not be noted: better known before it has one.
-      at.store().write(vmid, config);
+      store.write(vmid, config);
       Volume grown = grown(vmid, key, now, wanted);
-      at.store().write(vmid, renamed(config, id, grown));
+      store.write(vmid, renamed(config, id, grown));
       progress.line(key + ": '" + id + "' is " + grown.size() + " large now");
     }
   }
 
   private Volume grown(VmId vmid, String key, Volume now, DiskSize wanted)
       throws IOException, InterruptedException {
-    boolean running = at.process(vmid).isPresent();
-    Volume grown = at.storages().grow(now.id(), wanted, running);
+    boolean running = processes.find(vmid).isPresent();
+    Volume grown = storages.grow(now.id(), wanted, running);
     if (running) {
-      try (QmpClient qmp = at.qmp(vmid)) {
+      try (QmpClient qmp = processes.qmp(vmid)) {
         new ChangingQemu(qmp).size(key, grown.size().bytes());
       }
     }
@@ -286,8 +353,29 @@ public final class Disks {
   }
 
   private Volume existing(String key, VolumeId id) throws IOException {
-    return at.storages()
+    return storages
         .find(id)
         .orElseThrow(() -> new Refused(key + ": volume '" + id + "' does not exist on this node"));
+  }
+
+  /**
+   * Makes a template's disks ordinary ones, which its guest may write to.
+   *
+   * @param renamed takes them
+   * @return the configuration with them
+   * @throws Refused when linked clones need one; nothing was done
+   */
+  public VmConfig fromTemplate(VmId vmid, VmConfig config, List<VolumeId> renamed)
+      throws IOException {
+    List<VolumeId> bases =
+        GuestDisks.owned(vmid, config).stream().filter(VolumeId::isBase).sorted().toList();
+    guestDisks.requireNoNeed(bases);
+    VmConfig changed = config;
+    for (VolumeId base : bases) {
+      Volume disk = storages.toDisk(base);
+      renamed.add(disk.id());
+      changed = renamed(changed, base, disk);
+    }
+    return changed;
   }
 }

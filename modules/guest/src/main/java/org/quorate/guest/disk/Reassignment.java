@@ -6,14 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.Reassignments;
 import org.quorate.guest.files.Reassignments.Note;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.Protection;
 import org.quorate.model.InvalidInput;
@@ -24,6 +28,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /**
  * A disk that one guest of this node gives to another. At every moment at most one configuration
@@ -32,12 +37,27 @@ import org.quorate.storage.VolumeId;
 public final class Reassignment {
   private static final String UNUSED = "unused[0-9]{1,3}";
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocks locks;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
   private final Reassignments notes;
 
-  public Reassignment(Workplace at) {
-    this.at = at;
-    this.notes = new Reassignments(at.settings().moves());
+  public Reassignment(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocks locks,
+      GuestLocker locker,
+      QemuProcesses processes) {
+    this.store = store;
+    this.storages = storages;
+    this.locks = locks;
+    this.locker = locker;
+    this.processes = processes;
+
+    this.notes = new Reassignments(settings.moves());
   }
 
   /**
@@ -56,8 +76,8 @@ public final class Reassignment {
       throw new InvalidInput("VM " + to.vmid() + " has the disk already: give another VM");
     }
     boolean ordered = from.vmid().value() < to.vmid().value();
-    try (GuestLocks.Held first = at.lock(ordered ? from.vmid() : to.vmid());
-        GuestLocks.Held second = at.lock(ordered ? to.vmid() : from.vmid())) {
+    try (GuestLocks.Held first = locker.lock(ordered ? from.vmid() : to.vmid());
+        GuestLocks.Held second = locker.lock(ordered ? to.vmid() : from.vmid())) {
       VmConfig giver = read(from);
       VmConfig taker = read(to);
       String value =
@@ -75,21 +95,21 @@ public final class Reassignment {
         throw new Refused(
             "'" + disk + "' is needed by snapshots or other options of VM " + from.vmid());
       }
-      at.storages().requireExclusive("reassign", disk, from.vmid());
+      storages.requireExclusive("reassign", disk, from.vmid());
       List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
       Note note = new Note(from.vmid(), from.key(), to.vmid(), to.key(), value, others);
-      at.store().write(from.vmid(), giver); // without quorum it is refused here, at once
+      store.write(from.vmid(), giver); // without quorum it is refused here, at once
       notes.write(note);
       Volume given;
       try {
-        at.store().write(from.vmid(), without);
-        given = at.storages().give(disk, to.vmid());
+        store.write(from.vmid(), without);
+        given = storages.give(disk, to.vmid());
       } catch (IOException | InvalidInput refused) {
-        at.store().conclude(from.vmid(), giver);
+        store.conclude(from.vmid(), giver);
         notes.remove(note);
         throw refused;
       }
-      at.store().conclude(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
+      store.conclude(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
       notes.remove(note);
       progress.line(
           "'"
@@ -107,7 +127,7 @@ public final class Reassignment {
   }
 
   private List<Volume> volumes(StorageId storage, VmId owner) throws IOException {
-    return at.storages().list(storage).stream()
+    return storages.list(storage).stream()
         .filter(volume -> volume.id().owner().filter(owner::equals).isPresent())
         .toList();
   }
@@ -116,8 +136,8 @@ public final class Reassignment {
   public void endLeftOver(Cluster cluster, RecoveryListener findings)
       throws IOException, InterruptedException {
     for (Note note : notes.all()) {
-      try (GuestLocks.Held giver = at.locks().take(note.giver(), Duration.ZERO);
-          GuestLocks.Held taker = at.locks().take(note.taker(), Duration.ZERO)) {
+      try (GuestLocks.Held giver = locks.take(note.giver(), Duration.ZERO);
+          GuestLocks.Held taker = locks.take(note.taker(), Duration.ZERO)) {
         if (giver != null && taker != null && cluster.quorate() && notes.all().contains(note)) {
           end(note, findings);
           notes.remove(note);
@@ -131,7 +151,7 @@ public final class Reassignment {
         GuestDisks.volumeOf(note.value())
             .orElseThrow(() -> new IOException(note.value() + " is no disk"));
     Consumer<String> told = what -> findings.found(note.giver(), what);
-    Optional<Volume> stayed = at.storages().find(disk);
+    Optional<Volume> stayed = storages.find(disk);
     if (stayed.isPresent()) {
       name(note.giver(), note.from(), note.value(), stayed.get(), told);
       return;
@@ -148,26 +168,25 @@ public final class Reassignment {
    */
   private void name(VmId vmid, String key, String before, Volume disk, Consumer<String> told)
       throws IOException {
-    VmConfig config = at.store().read(vmid).orElse(null);
+    VmConfig config = store.read(vmid).orElse(null);
     if (config == null) {
       told.accept("VM " + vmid + " has left this node: 'qm disk rescan' finds '" + disk.id() + "'");
     } else if (GuestDisks.named(config).stream().noneMatch(disk.id()::isSameAs)) {
-      boolean free = config.get(key).isEmpty() && at.process(vmid).isEmpty();
-      at.store()
-          .write(
-              vmid,
-              free
-                  ? config.with(key, value(key, before, disk))
-                  : GuestDisks.withUnused(config, disk.id()));
+      boolean free = config.get(key).isEmpty() && processes.find(vmid).isEmpty();
+      store.write(
+          vmid,
+          free
+              ? config.with(key, value(key, before, disk))
+              : GuestDisks.withUnused(config, disk.id()));
       told.accept("'" + disk.id() + "' is " + (free ? key : "an unused disk") + " of VM " + vmid);
     }
   }
 
   private VmConfig read(Place place) throws IOException {
-    VmConfig config = at.config(place.vmid());
+    VmConfig config = store.require(place.vmid());
     ConfigChange.requireDigest(config, place.digest());
-    Workplace.requireUnlocked(place.vmid(), config, false);
-    if (at.process(place.vmid()).isPresent() && !place.key().matches(UNUSED)) {
+    ConfigLock.requireUnlocked(place.vmid(), config, false);
+    if (processes.find(place.vmid()).isPresent() && !place.key().matches(UNUSED)) {
       throw new Refused(
           "VM "
               + place.vmid()

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.UUID;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Creation;
 import org.quorate.guest.config.Drive;
@@ -16,7 +18,7 @@ import org.quorate.guest.config.Net;
 import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.NodeName;
@@ -27,18 +29,30 @@ import org.quorate.model.config.Flag;
 
 /** Makes guests: takes the id, allocates the disks, then writes the configuration. */
 public final class GuestCreation {
-  private final Workplace at;
+  private final ConfigStore store;
+  private final HostProbe probe;
+  private final GuestLocker locker;
+  private final NewDisks.Factory newDisksFactory;
   private final GuestEdit edit;
 
-  public GuestCreation(Workplace at, GuestEdit edit) {
-    this.at = at;
+  public GuestCreation(
+      ConfigStore store,
+      HostProbe probe,
+      GuestLocker locker,
+      NewDisks.Factory newDisksFactory,
+      GuestEdit edit) {
+    this.store = store;
+    this.probe = probe;
+    this.locker = locker;
+    this.newDisksFactory = newDisksFactory;
+
     this.edit = edit;
   }
 
   /** As {@link Guests#checkCreate}. */
   public void check(VmId vmid, Map<String, String> options) throws IOException {
     edit.checked(vmid, options);
-    NodeName owner = at.store().everywhere().get(vmid);
+    NodeName owner = store.everywhere().get(vmid);
     if (owner != null) {
       throw new Refused("VM " + vmid + " already exists on node '" + owner + "'");
     }
@@ -47,7 +61,7 @@ public final class GuestCreation {
   public void create(VmId vmid, Map<String, String> options, Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, String> values = edit.checked(vmid, options);
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       NewDisks made = take(vmid);
       boolean created = false;
       try {
@@ -71,9 +85,9 @@ public final class GuestCreation {
 
   private NewDisks take(VmId vmid) throws IOException, InterruptedException {
     try {
-      return NewDisks.ofNew(at, vmid, "create", vmid);
+      return newDisksFactory.ofNew(vmid, "create", vmid);
     } catch (FileAlreadyExistsException taken) {
-      NodeName owner = at.store().everywhere().get(vmid);
+      NodeName owner = store.everywhere().get(vmid);
       throw new Refused(
           "VM " + vmid + " already exists" + (owner == null ? "" : " on node '" + owner + "'"));
     }
@@ -85,7 +99,7 @@ public final class GuestCreation {
     if (Flag.isOn(values.getOrDefault("vmgenid", "1"))) {
       values.put("vmgenid", UUID.randomUUID().toString());
     }
-    String series = at.probe().host().version().machine();
+    String series = probe.host().version().machine();
     values.put("meta", Creation.meta(series, Instant.now()));
     if (OsType.isWindows(values)) {
       // Windows takes the devices of another machine version for new ones.

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.DeviceText;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.MacAddress;
@@ -18,7 +20,6 @@ import org.quorate.guest.config.VmOption;
 import org.quorate.guest.importing.ImportSources;
 import org.quorate.guest.qemu.UefiFirmware;
 import org.quorate.guest.runtime.HostResources;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -32,6 +33,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /**
  * What administrators write becomes what the file keeps: values checked, disks allocated, card
@@ -40,10 +42,29 @@ import org.quorate.storage.VolumeId;
 public final class GuestEdit {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final ImportSources importSources;
+  private final DiskCopy diskCopy;
+  private final GuestDisks guestDisks;
+  private final SharedDiskCheck sharedDiskCheck;
 
-  public GuestEdit(Workplace at) {
-    this.at = at;
+  public GuestEdit(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      ImportSources importSources,
+      DiskCopy diskCopy,
+      GuestDisks guestDisks,
+      SharedDiskCheck sharedDiskCheck) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.importSources = importSources;
+    this.diskCopy = diskCopy;
+    this.guestDisks = guestDisks;
+    this.sharedDiskCheck = sharedDiskCheck;
   }
 
   /**
@@ -51,7 +72,8 @@ public final class GuestEdit {
    *
    * @throws InvalidInput when one is wrong; nothing was done
    */
-  SortedMap<String, String> checked(VmId vmid, Map<String, String> given) throws IOException {
+  public SortedMap<String, String> checked(VmId vmid, Map<String, String> given)
+      throws IOException {
     SortedMap<String, String> values = new TreeMap<>();
     for (Map.Entry<String, String> entry : given.entrySet()) {
       boolean cdrom = entry.getKey().equals("cdrom");
@@ -77,16 +99,16 @@ public final class GuestEdit {
   private void check(VmId vmid, Drive drive) throws IOException {
     Optional<Drive.NewDisk> fresh = drive.newDisk();
     if (fresh.isPresent()) {
-      at.storages().requireImages(fresh.get().storage());
+      storages.requireImages(fresh.get().storage());
       if (drive.bus() == Drive.Bus.TPMSTATE && fresh.get().format() != DiskFormat.RAW) {
         throw new InvalidInput(drive.key() + " can only be raw: leave format=qcow2 out");
       }
     }
     Optional<VolumeId> volume = drive.volume();
     // Earlier releases stored import-from without acting on it; such a line may be sent back.
-    boolean known = volume.isPresent() && isNamed(at.store().read(vmid), volume.get());
+    boolean known = volume.isPresent() && isNamed(store.read(vmid), volume.get());
     if (drive.importFrom().isPresent() && !(known && isStored(vmid, drive))) {
-      new ImportSources(at).check(vmid, drive);
+      importSources.check(vmid, drive);
     }
     if (volume.isPresent()) {
       volume.get().requireDrive();
@@ -96,12 +118,12 @@ public final class GuestEdit {
       }
       boolean disk =
           volume.get().owner().isPresent()
-              || at.storages().definition(volume.get().storage()).offersLuns();
+              || storages.definition(volume.get().storage()).offersLuns();
       if (disk && !known) {
-        at.storages().requireImages(volume.get().storage());
-        at.storages().requireNoBaseOfStorage(volume.get());
+        storages.requireImages(volume.get().storage());
+        storages.requireNoBaseOfStorage(volume.get());
       }
-      if (at.storages().find(volume.get()).isEmpty()) {
+      if (storages.find(volume.get()).isEmpty()) {
         throw new InvalidInput(
             drive.key()
                 + ": volume '"
@@ -109,7 +131,7 @@ public final class GuestEdit {
                 + "' does not exist: use STORAGE:SIZE to allocate a new disk");
       }
     }
-    Optional<VmId> other = new SharedDiskCheck(at).otherThanOfNew(vmid, drive);
+    Optional<VmId> other = sharedDiskCheck.otherThanOfNew(vmid, drive);
     if (other.isPresent()) {
       throw new InvalidInput(
           drive.key()
@@ -120,7 +142,8 @@ public final class GuestEdit {
   }
 
   private boolean isStored(VmId vmid, Drive drive) throws IOException {
-    return at.config(vmid)
+    return store
+        .require(vmid)
         .get(drive.key())
         .flatMap(value -> GuestDisks.drive(drive.key(), value))
         .filter(stored -> stored.importFrom().equals(drive.importFrom()))
@@ -132,24 +155,23 @@ public final class GuestEdit {
    *
    * @param allocated collects the volumes made, also when this fails half-way
    */
-  SortedMap<String, String> furnished(
+  public SortedMap<String, String> furnished(
       VmId vmid, SortedMap<String, String> values, NewDisks.Taker allocated, Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, String> furnished = new TreeMap<>(values);
     for (Drive drive : Drive.in(values)) {
       Optional<Drive.NewDisk> fresh = drive.newDisk();
       if (drive.isImport()) {
-        Volume volume = new ImportSources(at).copy(vmid, drive, allocated, progress);
+        Volume volume = importSources.copy(vmid, drive, allocated, progress);
         furnished.put(drive.key(), drive.allocated(volume.id(), volume.size()).toString());
       } else if (fresh.isPresent()) {
         Drive.NewDisk disk = fresh.get();
         // One that was there is not to be undone.
-        Optional<VmConfig> before = disk.seed() ? at.store().read(vmid) : Optional.empty();
+        Optional<VmConfig> before = disk.seed() ? store.read(vmid) : Optional.empty();
         Volume volume =
             disk.seed()
-                ? at.storages().seed(disk.storage(), vmid, disk.format(), disk.size())
-                : new GuestDisks(at)
-                    .allocate(disk.storage(), vmid, disk.format(), disk.size(), progress);
+                ? storages.seed(disk.storage(), vmid, disk.format(), disk.size())
+                : guestDisks.allocate(disk.storage(), vmid, disk.format(), disk.size(), progress);
         if (!isNamed(before, volume.id())) {
           allocated.add(volume.id());
         }
@@ -159,13 +181,13 @@ public final class GuestEdit {
         }
         furnished.put(drive.key(), drive.allocated(volume.id(), volume.size()).toString());
       } else if (drive.volume().isPresent() && drive.properties().get("size").isEmpty()) {
-        DiskSize size = at.storages().find(drive.volume().get()).orElseThrow().size();
+        DiskSize size = storages.find(drive.volume().get()).orElseThrow().size();
         furnished.put(drive.key(), drive.allocated(drive.volume().get(), size).toString());
       }
     }
     for (Net net : Net.in(values)) {
       if (net.mac().isEmpty()) {
-        MacAddress mac = MacAddress.of(at.settings().macPrefix(), RANDOM.nextInt(1 << 24));
+        MacAddress mac = MacAddress.of(settings.macPrefix(), RANDOM.nextInt(1 << 24));
         furnished.put("net" + net.index(), net.with(mac).toString());
       }
     }
@@ -181,8 +203,7 @@ public final class GuestEdit {
       throws IOException, InterruptedException {
     UefiFirmware firmware = UefiFirmware.of(drive);
     HostResources.require(List.of(firmware.need()));
-    new DiskCopy(at)
-        .fill(drive.key(), List.of("-f", "raw", firmware.variables()), volume, Progress.SILENT);
+    diskCopy.fill(drive.key(), List.of("-f", "raw", firmware.variables()), volume, Progress.SILENT);
   }
 
   /** The configuration with a value set; a disk that it replaces is kept as unused. */
@@ -206,7 +227,7 @@ public final class GuestEdit {
   }
 
   /** The configuration without an option; the guest's disk in it is kept as unused. */
-  VmConfig without(VmId vmid, VmConfig config, String key) {
+  public VmConfig without(VmId vmid, VmConfig config, String key) {
     if (key.equals("description")) {
       return config.withDescription("");
     }
@@ -222,7 +243,8 @@ public final class GuestEdit {
    *
    * @param freed collects the disk
    */
-  static VmConfig freeing(VmId vmid, VmConfig config, String key, Collection<VolumeId> freed) {
+  public static VmConfig freeing(
+      VmId vmid, VmConfig config, String key, Collection<VolumeId> freed) {
     Optional<VolumeId> disk = GuestDisks.disk(vmid, config.values(), key);
     if (disk.isPresent() && Protection.covers(config, disk.get())) {
       // The removal was pending when the protection was set.
@@ -266,7 +288,7 @@ public final class GuestEdit {
   }
 
   /** Refuses keys that neither are options nor stand in the file. */
-  static void requireKnown(VmConfig config, List<String> keys) {
+  public static void requireKnown(VmConfig config, List<String> keys) {
     for (String key : keys) {
       boolean known =
           VmOption.of(key).isPresent()

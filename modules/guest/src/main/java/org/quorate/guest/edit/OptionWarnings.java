@@ -10,7 +10,7 @@ import org.quorate.model.Progress;
  * What the next start will say of options, told when they are set: those without effect, and those
  * with which the guest cannot start.
  */
-final class OptionWarnings {
+public final class OptionWarnings {
   private OptionWarnings() {}
 
   /**
@@ -18,7 +18,8 @@ final class OptionWarnings {
    *
    * @param values all options of the guest
    */
-  static void tell(SortedMap<String, String> values, Collection<String> set, Progress progress) {
+  public static void tell(
+      SortedMap<String, String> values, Collection<String> set, Progress progress) {
     for (String key : set) {
       try {
         // A warning would make the task one that clients take for failed.

@@ -1,3 +1,3 @@
-/** Creating guests and changing their configuration, including hotplug. */
+/** Validates option values and creates guests from them. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.edit;

@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
@@ -26,6 +28,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeName;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ForeignImage;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.VolumeUsage;
 
 /** Disks that come to a guest from elsewhere, or that it has without knowing. */
@@ -34,10 +37,29 @@ public final class DiskImport {
   private static final Pattern OF_REPLICATION =
       Pattern.compile("(.*/)?(vm|base)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final ActiveVolumes activeVolumes;
+  private final DiskCopy diskCopy;
+  private final GuestDisks guestDisks;
+  private final NewDisks.Factory newDisksFactory;
 
-  public DiskImport(Workplace at) {
-    this.at = at;
+  public DiskImport(
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      ActiveVolumes activeVolumes,
+      DiskCopy diskCopy,
+      GuestDisks guestDisks,
+      NewDisks.Factory newDisksFactory) {
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+    this.activeVolumes = activeVolumes;
+    this.diskCopy = diskCopy;
+    this.guestDisks = guestDisks;
+    this.newDisksFactory = newDisksFactory;
   }
 
   /**
@@ -63,19 +85,19 @@ public final class DiskImport {
       throws IOException, InterruptedException {
     warnIfMisnamed(image, progress);
     DiskSize size = image.size();
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, false);
       DiskFormat nearest = image.nearestFormat();
-      DiskFormat wanted = format.isPresent() ? format.get() : at.storages().format(target, nearest);
-      NewDisks fresh = NewDisks.of(at, vmid);
-      Volume made = new GuestDisks(at).allocate(target, vmid, wanted, size, progress);
+      DiskFormat wanted = format.isPresent() ? format.get() : storages.format(target, nearest);
+      NewDisks fresh = newDisksFactory.of(vmid);
+      Volume made = guestDisks.allocate(target, vmid, wanted, size, progress);
       boolean done = false;
       try {
         fresh.add(made.id());
         progress.line(
             "importing disk '" + image.label() + "' to VM " + vmid + " as '" + made.id() + "'");
-        new DiskCopy(at).fill("the image", image, made, progress);
+        diskCopy.fill("the image", image, made, progress);
         VmConfig with = GuestDisks.withUnused(config, made.id());
         fresh.name(with, config);
         done = true;
@@ -88,7 +110,7 @@ public final class DiskImport {
         if (!done) {
           fresh.undo();
         }
-        new ActiveVolumes(at).release(vmid);
+        activeVolumes.release(vmid);
       }
     }
   }
@@ -105,29 +127,28 @@ public final class DiskImport {
             .orElseThrow(
                 () -> new InvalidInput("'" + to + "' is no disk: call it vm-ID-NAME, for a guest"));
     Volume source =
-        at.storages()
+        storages
             .find(from)
             .orElseThrow(() -> new Refused("volume '" + from + "' does not exist on this node"));
     String name = to.name().replaceFirst(".*/", "");
     DiskFormat format =
         name.matches(".*\\.(raw|qcow2)")
             ? DiskFormat.parse(name.replaceFirst(".*\\.", ""))
-            : at.storages().format(to.storage(), source.format());
+            : storages.format(to.storage(), source.format());
     Volume made =
-        at.storages()
-            .create(to.storage(), owner, VolumeName.of(owner, name), format, source.size());
+        storages.create(to.storage(), owner, VolumeName.of(owner, name), format, source.size());
     boolean done = false;
     try {
-      List<String> image = at.storages().open(from).arguments();
-      new DiskCopy(at).fill(from.toString(), image, made, progress);
+      List<String> image = storages.open(from).arguments();
+      diskCopy.fill(from.toString(), image, made, progress);
       progress.line("copied '" + from + "' to '" + made.id() + "', " + made.size());
       done = true;
       return made;
     } finally {
       if (!done) {
-        at.storages().freeReplaced(made.id(), owner);
+        storages.freeReplaced(made.id(), owner);
       }
-      new ActiveVolumes(at).release(owner, List.of(made.id(), from));
+      activeVolumes.release(owner, List.of(made.id(), from));
     }
   }
 
@@ -156,13 +177,13 @@ public final class DiskImport {
    */
   public void rescan(VmId vmid, boolean tells, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, false);
       VmConfig now = config;
       for (Drive drive : Drive.in(config.values())) {
         Optional<VolumeId> id = drive.volume().filter(volume -> volume.owner().isPresent());
-        Optional<Volume> volume = id.isPresent() ? at.storages().find(id.get()) : Optional.empty();
+        Optional<Volume> volume = id.isPresent() ? storages.find(id.get()) : Optional.empty();
         if (volume.isPresent() && !drive.isSeed()) {
           Drive right = drive.allocated(volume.get().id(), volume.get().size());
           if (!right.properties().get("size").equals(drive.properties().get("size"))) {
@@ -176,15 +197,15 @@ public final class DiskImport {
         progress.line(key(now, volume) + ": found '" + volume + "'");
       }
       if (!tells && !now.text().equals(config.text())) {
-        at.store().write(vmid, now);
+        store.write(vmid, now);
       }
     }
   }
 
   /** The guest's disks that no configuration names under any alias, each once. */
   private List<VolumeId> unreferenced(VmId vmid, Progress progress) throws IOException {
-    List<VolumeId> volumes = at.storages().of(vmid);
-    VolumeUsage usage = at.storages().usage();
+    List<VolumeId> volumes = storages.of(vmid);
+    VolumeUsage usage = storages.usage();
     List<VolumeId> found = new ArrayList<>();
     for (VolumeId volume : volumes) {
       boolean known = volume.name().contains("-cloudinit") || !usage.of(volume).isEmpty();

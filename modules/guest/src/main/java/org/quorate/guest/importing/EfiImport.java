@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.qemu.EfiVariables;
 import org.quorate.guest.qemu.UefiFirmware;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ReadLimit;
@@ -20,12 +20,20 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.image.ForeignImage;
 
 /** Converts the EFI variables of a 2 MB flash that are imported with {@code efitype=4m}. */
-record EfiImport(Workplace at) {
+public final class EfiImport {
   /** Storages round an EFI disk up, to 4 MiB on LVM; anything above this is no EFI disk. */
   private static final int MAX_MEBIBYTES = 32;
 
   /** Reading so much on a busy host. */
   private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final GuestSettings settings;
+  private final DiskCopy diskCopy;
+
+  public EfiImport(GuestSettings settings, DiskCopy diskCopy) {
+    this.settings = settings;
+    this.diskCopy = diskCopy;
+  }
 
   /**
    * The converted variables; empty if the import needs no conversion.
@@ -73,8 +81,7 @@ record EfiImport(Workplace at) {
     Path file = temporaryFile();
     try {
       Files.write(file, variables);
-      new DiskCopy(at)
-          .fill(drive.key(), List.of("-f", "raw", file.toString()), made, Progress.SILENT);
+      diskCopy.fill(drive.key(), List.of("-f", "raw", file.toString()), made, Progress.SILENT);
       progress.line(drive.key() + ": converted the EFI variables from efitype 2m to 4m");
     } finally {
       Files.deleteIfExists(file);
@@ -82,6 +89,6 @@ record EfiImport(Workplace at) {
   }
 
   private Path temporaryFile() throws IOException {
-    return Files.createTempFile(Files.createDirectories(at.settings().run()), "efivars-", ".raw");
+    return Files.createTempFile(Files.createDirectories(settings.run()), "efivars-", ".raw");
   }
 }

@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -27,12 +30,42 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.image.ImportVolumes;
+import org.quorate.storage.node.Storages;
 
 /**
  * Fills a new disk from the source in its {@code import-from}: an import volume, a file of the
  * host, or another disk. Whether the caller may read the source is decided before, by the API.
  */
-public record ImportSources(Workplace at) {
+public final class ImportSources {
+
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final EfiImport efiImport;
+  private final DiskCopy diskCopy;
+  private final GuestDisks guestDisks;
+
+  public ImportSources(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      EfiImport efiImport,
+      DiskCopy diskCopy,
+      GuestDisks guestDisks) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+    this.processes = processes;
+    this.efiImport = efiImport;
+    this.diskCopy = diskCopy;
+    this.guestDisks = guestDisks;
+  }
+
   /** Refuses what {@link #copy} would refuse at once, without changing anything. */
   public void check(VmId vmid, Drive drive) throws IOException {
     String source = drive.importFrom().orElseThrow();
@@ -65,13 +98,13 @@ public record ImportSources(Workplace at) {
       ForeignImage image = image(source, file);
       DiskImport.warnIfMisnamed(image, progress);
       DiskSize size = image.size();
-      Optional<byte[]> efi = new EfiImport(at).converted(drive, image.arguments(), size);
+      Optional<byte[]> efi = efiImport.converted(drive, image.arguments(), size);
       Volume made =
           allocate(vmid, drive, size(drive, efi, size), image.nearestFormat(), allocated, progress);
       if (efi.isPresent()) {
-        new EfiImport(at).fill(drive, efi.get(), made, progress);
+        efiImport.fill(drive, efi.get(), made, progress);
       } else {
-        new DiskCopy(at).fill(drive.key(), image, made, progress);
+        diskCopy.fill(drive.key(), image, made, progress);
       }
       return made;
     }
@@ -87,29 +120,28 @@ public record ImportSources(Workplace at) {
       // another copy from deactivating the volume.
       for (VmId user : users(id)) {
         if (!user.equals(vmid)) {
-          locks.add(at.lock(user));
+          locks.add(locker.lock(user));
         }
       }
       Optional<String> template = remoteTemplate(id);
       requireIdle(vmid, drive, id);
       Volume disk = disk(drive);
       Volume made;
-      try (DiskCopy.Source source = new DiskCopy(at).open(disk, Optional.empty())) {
-        Optional<byte[]> efi =
-            new EfiImport(at).converted(drive, source.arguments(), source.size());
+      try (DiskCopy.Source source = diskCopy.open(disk, Optional.empty())) {
+        Optional<byte[]> efi = efiImport.converted(drive, source.arguments(), source.size());
         made =
             allocate(
                 vmid, drive, size(drive, efi, source.size()), disk.format(), allocated, progress);
         if (efi.isPresent()) {
-          new EfiImport(at).fill(drive, efi.get(), made, progress);
+          efiImport.fill(drive, efi.get(), made, progress);
         } else {
-          new DiskCopy(at).fill(drive.key(), source.arguments(), made, progress);
+          diskCopy.fill(drive.key(), source.arguments(), made, progress);
         }
       }
       // No lock of this node holds a template on another one. If its disk was freed, the copy may
       // have read blocks that belong to another volume by now.
       if (template.isPresent()
-          && (at.storages().find(id).isEmpty() || !remoteTemplate(id).equals(template))) {
+          && (storages.find(id).isEmpty() || !remoteTemplate(id).equals(template))) {
         throw new Refused(failed(drive) + "its template changed during the copy. Import it again");
       }
       return made;
@@ -141,8 +173,8 @@ public record ImportSources(Workplace at) {
     DiskFormat format =
         drive.bus() == Drive.Bus.TPMSTATE || drive.properties().get("format").isPresent()
             ? wanted.format()
-            : at.storages().format(wanted.storage(), nearest);
-    Volume made = new GuestDisks(at).allocate(wanted.storage(), vmid, format, size, progress);
+            : storages.format(wanted.storage(), nearest);
+    Volume made = guestDisks.allocate(wanted.storage(), vmid, format, size, progress);
     allocated.add(made.id());
     progress.line(drive.key() + ": importing '" + from + "' to '" + made.id() + "', " + size);
     return made;
@@ -168,7 +200,7 @@ public record ImportSources(Workplace at) {
       return FileRange.open(Path.of(source));
     }
     VolumeId volume = VolumeId.parse(source);
-    return at.storages().files(volume.storage()).openImport(volume);
+    return storages.files(volume.storage()).openImport(volume);
   }
 
   private static ForeignImage image(String source, FileRange file) throws IOException {
@@ -179,9 +211,9 @@ public record ImportSources(Workplace at) {
 
   private Volume disk(Drive drive) throws IOException {
     VolumeId id = VolumeId.parse(drive.importFrom().orElseThrow());
-    at.storages().requireImages(id.storage());
-    at.storages().requireNoBaseOfStorage(id);
-    return at.storages()
+    storages.requireImages(id.storage());
+    storages.requireNoBaseOfStorage(id);
+    return storages
         .find(id)
         .orElseThrow(() -> new InvalidInput(drive.key() + ": volume '" + id + "' does not exist"));
   }
@@ -192,13 +224,13 @@ public record ImportSources(Workplace at) {
     if (disk.isBase()) {
       disk.owner().ifPresent(users::add);
     } else {
-      at.storages().usage().of(disk).forEach(reference -> users.add(reference.guest()));
+      storages.usage().of(disk).forEach(reference -> users.add(reference.guest()));
     }
     return users;
   }
 
   private NodeName node(VmId guest) throws IOException {
-    return at.store().everywhere().getOrDefault(guest, at.settings().node());
+    return store.everywhere().getOrDefault(guest, settings.node());
   }
 
   /** The configuration of the disk's template, if it has one on another node. */
@@ -208,9 +240,9 @@ public record ImportSources(Workplace at) {
     }
     VmId template = disk.owner().get();
     NodeName node = node(template);
-    return node.equals(at.settings().node())
+    return node.equals(settings.node())
         ? Optional.empty()
-        : at.store().read(node, template).map(VmConfig::text);
+        : store.read(node, template).map(VmConfig::text);
   }
 
   /**
@@ -220,14 +252,14 @@ public record ImportSources(Workplace at) {
     for (VmId user : users(disk)) {
       String failed = failed(drive) + "VM " + user + " uses it and ";
       NodeName node = node(user);
-      if (!disk.isBase() && !node.equals(at.settings().node())) {
+      if (!disk.isBase() && !node.equals(settings.node())) {
         throw new Refused(
             failed + "is on node '" + node + "'. Import it there, or migrate that VM here");
       }
-      if (at.process(user).isPresent()) {
+      if (processes.find(user).isPresent()) {
         throw new Refused(failed + "is running. Shut that VM down, or clone it");
       }
-      Optional<String> lock = at.store().read(node, user).flatMap(config -> config.get("lock"));
+      Optional<String> lock = store.read(node, user).flatMap(config -> config.get("lock"));
       if (lock.isPresent() && !user.equals(target)) {
         throw new Refused(
             failed + "is locked (" + lock.get() + "). Wait for that operation to end");

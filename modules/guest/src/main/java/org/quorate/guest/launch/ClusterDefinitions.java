@@ -6,12 +6,13 @@ import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.CpuModels;
 import org.quorate.guest.config.Mappings;
 import org.quorate.guest.process.PciLending;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.PciPart;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -20,11 +21,14 @@ import org.quorate.model.io.ReadLimit;
 
 /** What the names that guests' options may use mean on a node. */
 public final class ClusterDefinitions {
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final QemuProcesses processes;
   private final PciLending pci;
 
-  ClusterDefinitions(Workplace at, PciLending pci) {
-    this.at = at;
+  public ClusterDefinitions(GuestSettings settings, QemuProcesses processes, PciLending pci) {
+    this.settings = settings;
+    this.processes = processes;
+
     this.pci = pci;
   }
 
@@ -40,7 +44,7 @@ public final class ClusterDefinitions {
 
   private String text(String file) throws IOException {
     try {
-      return ReadLimit.DEFAULT.readString(at.settings().nodes().resolveSibling(file));
+      return ReadLimit.DEFAULT.readString(settings.nodes().resolveSibling(file));
     } catch (NoSuchFileException none) {
       return "";
     }
@@ -66,7 +70,7 @@ public final class ClusterDefinitions {
       VmId vmid, SortedMap<String, String> values, Consumer<InvalidInput> missing)
       throws IOException {
     try {
-      return of(at.settings().node()).resolved(values, new Devices(vmid), missing);
+      return of(settings.node()).resolved(values, new Devices(vmid), missing);
     } catch (UncheckedIOException unreadable) {
       throw new IOException(unreadable.getMessage(), unreadable);
     }
@@ -111,8 +115,9 @@ public final class ClusterDefinitions {
     public boolean isFree(String address) {
       String lent = "vfio-pci,host=" + address;
       try {
-        for (VmId other : at.started()) {
-          Optional<QemuProcess> process = other.equals(vmid) ? Optional.empty() : at.process(other);
+        for (VmId other : processes.started()) {
+          Optional<QemuProcess> process =
+              other.equals(vmid) ? Optional.empty() : processes.find(other);
           if (process.stream().flatMap(p -> p.argv().stream()).anyMatch(w -> w.startsWith(lent))) {
             return false;
           }

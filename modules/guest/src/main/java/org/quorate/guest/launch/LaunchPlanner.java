@@ -13,20 +13,22 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.edit.GuestEdit;
 import org.quorate.guest.network.Taps;
+import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.process.PciLending;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.Host;
 import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qemu.Need;
 import org.quorate.guest.qemu.QemuCommand;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.runtime.HostResources;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.volume.GuestImages;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -34,6 +36,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
 
 /** How guests are started on this node: their options, disks and devices as they are here. */
 public final class LaunchPlanner {
@@ -46,12 +49,31 @@ public final class LaunchPlanner {
   private static final String USUAL =
       "memory: 512\nnet0: virtio=02:00:00:00:00:01\nscsi0: local:100/vm-100-disk-0.raw,size=1G\n";
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final RunFiles runFiles;
+  private final Taps hostTaps;
+  private final HostProbe probe;
+  private final ClusterDefinitions clusterDefinitions;
   private final GuestEdit edit;
   private final PciLending pci;
 
-  public LaunchPlanner(Workplace at, GuestEdit edit, PciLending pci) {
-    this.at = at;
+  public LaunchPlanner(
+      ConfigStore store,
+      Storages storages,
+      RunFiles runFiles,
+      Taps hostTaps,
+      HostProbe probe,
+      ClusterDefinitions clusterDefinitions,
+      GuestEdit edit,
+      PciLending pci) {
+    this.store = store;
+    this.storages = storages;
+    this.runFiles = runFiles;
+    this.hostTaps = hostTaps;
+    this.probe = probe;
+    this.clusterDefinitions = clusterDefinitions;
+
     this.edit = edit;
     this.pci = pci;
   }
@@ -65,15 +87,15 @@ public final class LaunchPlanner {
   public Launch of(
       VmId vmid, SortedMap<String, String> named, Optional<Hardware> arriving, boolean locked)
       throws IOException, InterruptedException {
-    SortedMap<String, String> values = new ClusterDefinitions(at, pci).resolved(vmid, named);
-    Map<String, Image> images = new GuestImages(at.storages(), locked).of(values);
+    SortedMap<String, String> values = clusterDefinitions.resolved(vmid, named);
+    Map<String, Image> images = new GuestImages(storages, locked).of(values);
     for (Drive drive : Drive.in(values)) {
       Image image = images.get(drive.key());
       if (image != null && image.isLocal()) {
         requireNoBase(drive, Path.of(image.address()));
       }
     }
-    return QemuCommand.build(vmid, values, images, host(), at.files(), arriving);
+    return QemuCommand.build(vmid, values, images, host(), runFiles, arriving);
   }
 
   /** What a start with these resolved options takes of the host; no storage is touched. */
@@ -82,11 +104,11 @@ public final class LaunchPlanner {
     Map<String, Image> images = new HashMap<>();
     Drive.in(values)
         .forEach(drive -> images.put(drive.key(), new Image("/dev/null", DiskFormat.RAW)));
-    return QemuCommand.build(vmid, values, images, host(), at.files());
+    return QemuCommand.build(vmid, values, images, host(), runFiles);
   }
 
   public ClusterDefinitions names() {
-    return new ClusterDefinitions(at, pci);
+    return clusterDefinitions;
   }
 
   /** A device path or a symbolic link can lead to a base although the drive's name shows none. */
@@ -113,11 +135,11 @@ public final class LaunchPlanner {
   public void rehearse() throws IOException, InterruptedException {
     SortedMap<String, String> values = VmConfig.parse(USUAL.getBytes(UTF_8)).values();
     Map<String, Image> disks = Map.of("scsi0", new Image("/dev/null", DiskFormat.RAW));
-    var unused = QemuCommand.build(new VmId(100), values, disks, host(), at.files());
+    var unused = QemuCommand.build(new VmId(100), values, disks, host(), runFiles);
   }
 
   private Host host() throws IOException, InterruptedException {
-    return at.probe().host().with(at.taps().bridges(), pci.functions(), pci.adjustable());
+    return probe.host().with(hostTaps.bridges(), pci.functions(), pci.adjustable());
   }
 
   /** Refuses cards whose bridge this node has not. */
@@ -132,7 +154,7 @@ public final class LaunchPlanner {
   /** What this node lacks to run a guest of any node, a sentence each. */
   public List<String> obstacles(VmId vmid, boolean running)
       throws IOException, InterruptedException {
-    VmConfig config = at.configOfAnyNode(vmid);
+    VmConfig config = store.requireOnAnyNode(vmid);
     List<String> obstacles = new ArrayList<>();
     try {
       obstacles.addAll(preview(vmid, config).missing());
@@ -159,7 +181,7 @@ public final class LaunchPlanner {
    */
   public List<String> permanentObstacles(VmId vmid) throws IOException, InterruptedException {
     try {
-      SortedMap<String, String> values = nextStart(vmid, at.config(vmid), new ArrayList<>());
+      SortedMap<String, String> values = nextStart(vmid, store.require(vmid), new ArrayList<>());
       return withoutDisks(vmid, values).needs().stream()
           .filter(need -> need.path().isEmpty())
           .map(Need::otherwise)
@@ -188,11 +210,11 @@ public final class LaunchPlanner {
       throws IOException, InterruptedException {
     List<String> missing = new ArrayList<>();
     SortedMap<String, String> values = nextStart(vmid, config, missing);
-    Map<String, Image> images = new GuestImages(at.storages(), true).expected(values, missing);
-    Launch launch = QemuCommand.build(vmid, values, images, host(), at.files());
+    Map<String, Image> images = new GuestImages(storages, true).expected(values, missing);
+    Launch launch = QemuCommand.build(vmid, values, images, host(), runFiles);
     launch.taps().stream()
-        .filter(tap -> !at.taps().bridgeExists(tap.bridge()))
-        .forEach(tap -> missing.add(at.taps().absence(tap.bridge())));
+        .filter(tap -> !hostTaps.bridgeExists(tap.bridge()))
+        .forEach(tap -> missing.add(hostTaps.absence(tap.bridge())));
     missing.addAll(HostResources.missing(launch.needs()));
     return new CommandPreview(launch.argv(), missing.stream().distinct().toList());
   }

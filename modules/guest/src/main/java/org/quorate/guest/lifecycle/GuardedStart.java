@@ -1,12 +1,13 @@
 package org.quorate.guest.lifecycle;
 
 import java.io.IOException;
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.Ownership;
+import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.runtime.ExitWatcher;
 import org.quorate.guest.runtime.MisplacedGuests;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -15,13 +16,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts guests of which this node knows that it is the one to run them. */
-public record GuardedStart(
-    Workplace at,
-    GuestStart start,
-    Ownership ownership,
-    MisplacedGuests misplaced,
-    ExitWatcher endings) {
+public final class GuardedStart {
   private static final Logger log = LoggerFactory.getLogger(GuardedStart.class);
+
+  private final GuestLocker locker;
+  private final BootQueue bootQueue;
+  private final GuestStart start;
+  private final Ownership ownership;
+  private final MisplacedGuests misplaced;
+  private final ExitWatcher endings;
+
+  public GuardedStart(
+      GuestLocker locker,
+      BootQueue bootQueue,
+      GuestStart start,
+      Ownership ownership,
+      MisplacedGuests misplaced,
+      ExitWatcher endings) {
+    this.locker = locker;
+    this.bootQueue = bootQueue;
+
+    this.start = start;
+    this.ownership = ownership;
+    this.misplaced = misplaced;
+    this.endings = endings;
+  }
 
   public static String notStarted(VmId vmid) {
     return "VM " + vmid + " is not started";
@@ -38,7 +57,7 @@ public record GuardedStart(
       throws IOException, InterruptedException {
     String undone = notStarted(vmid);
     ownership.await(vmid, undone, patient, progress);
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       startLocked(vmid, ignoreLock, recovered, once, progress);
     }
   }
@@ -47,8 +66,8 @@ public record GuardedStart(
   public boolean startQueued(VmId vmid, Progress progress)
       throws IOException, InterruptedException {
     ownership.await(vmid, notStarted(vmid), false, progress);
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      boolean queued = at.bootQueue().reason(vmid).isPresent();
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      boolean queued = bootQueue.reason(vmid).isPresent();
       if (queued) {
         startLocked(vmid, false, false, StartOverrides.NOTHING, progress);
       }
@@ -70,7 +89,7 @@ public record GuardedStart(
     requireStillOurs(vmid);
     log.info("VM {} started as pid {}", vmid, process.pid());
     endings.expect(vmid, process);
-    at.bootQueue().settle(vmid);
+    bootQueue.settle(vmid);
   }
 
   /** QEMU may take long to come up; the others may have taken the guest over meanwhile. */

@@ -3,10 +3,13 @@ package org.quorate.guest.lifecycle;
 import java.io.IOException;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.runtime.Workplace;
-import org.quorate.guest.vm.Guests;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.Protection;
 import org.quorate.guest.volume.StrandedDisks;
@@ -15,13 +18,33 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /** Removes stopped guests with their disks. */
 public final class GuestRemoval {
-  private final Workplace at;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final RuntimeCleanup cleanup;
+  private final GuestDisks guestDisks;
+  private final StrandedDisks strandedDisks;
 
-  public GuestRemoval(Workplace at) {
-    this.at = at;
+  public GuestRemoval(
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      RuntimeCleanup cleanup,
+      GuestDisks guestDisks,
+      StrandedDisks strandedDisks) {
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+    this.processes = processes;
+    this.cleanup = cleanup;
+    this.guestDisks = guestDisks;
+    this.strandedDisks = strandedDisks;
   }
 
   /** Refuses an action that would remove a protected guest's disks. */
@@ -29,40 +52,52 @@ public final class GuestRemoval {
     Protection.requireOff(vmid, config, action + " it");
   }
 
-  /** As {@link Guests#destroy(VmId, boolean, boolean, Guests.Farewell, Progress)}. */
+  /** What has to be done before a guest is removed. */
+  @FunctionalInterface
+  public interface BeforeRemoval {
+    void run() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Removes a stopped guest with all of its disks; those that are gone already are fine.
+   *
+   * @param unreferenced also those disks of the guest that its configuration does not name
+   * @param first done when nothing stands in the way any more and the guest cannot be started; when
+   *     it fails, the guest stays as it is
+   */
   public void destroy(
-      VmId vmid, boolean unreferenced, boolean ignoreLock, Guests.Farewell first, Progress progress)
+      VmId vmid, boolean unreferenced, boolean ignoreLock, BeforeRemoval first, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, ignoreLock);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, ignoreLock);
       requireUnprotected(vmid, config, "destroy");
-      if (at.process(vmid).isPresent()) {
+      if (processes.find(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: stop it before destroying it");
       }
       SortedSet<VolumeId> volumes = new TreeSet<>(GuestDisks.owned(vmid, config));
       if (unreferenced) {
-        for (VolumeId found : at.storages().of(vmid)) {
+        for (VolumeId found : storages.of(vmid)) {
           if (volumes.stream().noneMatch(found::isSameAs)) {
             volumes.add(found);
           }
         }
       }
-      new GuestDisks(at).requireNoNeed(volumes);
+      guestDisks.requireNoNeed(volumes);
       first.run();
       // Without quorum the file could not be removed: better known before the disks are gone.
-      at.store().write(vmid, config);
-      new StrandedDisks(at).release(vmid, volumes);
+      store.write(vmid, config);
+      strandedDisks.release(vmid, volumes);
       for (VolumeId volume : volumes) {
         try {
-          at.storages().freeWithGuest(volume, vmid);
+          storages.freeWithGuest(volume, vmid);
           progress.line("freed '" + volume + "'");
         } catch (InvalidInput unusable) {
           progress.warn("'" + volume + "' was left: " + unusable.getMessage());
         }
       }
-      at.store().delete(vmid);
-      at.tidy(vmid);
+      store.delete(vmid);
+      cleanup.afterExit(vmid);
     }
   }
 }

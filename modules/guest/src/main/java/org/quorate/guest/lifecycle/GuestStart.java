@@ -11,8 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.LocalLocks;
+import org.quorate.guest.cleanup.PostStopHooks;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
@@ -22,17 +27,19 @@ import org.quorate.guest.edit.GuestEdit;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
+import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.OwnScope;
 import org.quorate.guest.process.PciLending;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.HostResources;
-import org.quorate.guest.runtime.Workplace;
-import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.CdImages;
@@ -48,30 +55,76 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Whole;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /** Starts one guest. Everything that can be wrong is looked for before anything is changed. */
 public final class GuestStart {
   /** QEMU's words for an image that somebody else has locked. */
   private static final Pattern LOCKED = Pattern.compile("Failed to get (shared )?\"[^\"]+\" lock");
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final RunFiles runFiles;
+  private final Taps taps;
+  private final PostStopHooks postStops;
+  private final QemuProcesses processes;
+  private final RuntimeCleanup cleanup;
+  private final Marks marks;
+  private final CloudInit seeds;
+  private final LaunchPlanner launches;
+  private final Hibernation hibernation;
+  private final ActiveVolumes activeVolumes;
+  private final CdImages cdImages;
+  private final SharedDiskCheck sharedDiskCheck;
+  private final NewDisks.Factory newDisksFactory;
   private final GuestEdit edit;
   private final LocalLocks locks;
-  private final PciLending pci = new PciLending(Path.of("/sys/bus/pci"));
-  private final LaunchPlanner launches;
-  private final CloudInit seeds;
-  private final Hibernation hibernation;
+  private final PciLending pci;
 
   /**
    * @param locks what processes of this node have locked
    */
-  public GuestStart(Workplace at, GuestEdit edit, LocalLocks locks) {
-    this.at = at;
+  public GuestStart(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      RunFiles runFiles,
+      Taps taps,
+      PostStopHooks postStops,
+      QemuProcesses processes,
+      RuntimeCleanup cleanup,
+      Marks marks,
+      CloudInit seeds,
+      LaunchPlanner launches,
+      Hibernation hibernation,
+      ActiveVolumes activeVolumes,
+      CdImages cdImages,
+      SharedDiskCheck sharedDiskCheck,
+      NewDisks.Factory newDisksFactory,
+      GuestEdit edit,
+      LocalLocks locks,
+      PciLending pci) {
+    this.pci = pci;
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.runFiles = runFiles;
+    this.taps = taps;
+    this.postStops = postStops;
+    this.processes = processes;
+    this.cleanup = cleanup;
+    this.marks = marks;
+    this.seeds = seeds;
+    this.launches = launches;
+    this.hibernation = hibernation;
+    this.activeVolumes = activeVolumes;
+    this.cdImages = cdImages;
+    this.sharedDiskCheck = sharedDiskCheck;
+    this.newDisksFactory = newDisksFactory;
+
     this.edit = edit;
     this.locks = locks;
-    launches = new LaunchPlanner(at, edit, pci);
-    seeds = new CloudInit(at);
-    hibernation = new Hibernation(at, new GuestStop(at));
   }
 
   /** An image of the guest is locked: surely not started. */
@@ -81,10 +134,6 @@ public final class GuestStart {
     ImageLocked(String message) {
       super(message);
     }
-  }
-
-  public LaunchPlanner launches() {
-    return launches;
   }
 
   /**
@@ -103,19 +152,19 @@ public final class GuestStart {
       Check permitted,
       Progress progress)
       throws IOException, InterruptedException {
-    VmConfig config = at.config(vmid);
+    VmConfig config = store.require(vmid);
     Optional<VolumeId> asleep = Hibernation.of(config);
-    Workplace.requireUnlocked(vmid, config, ignoreLock || asleep.isPresent());
-    Snapshots.requireNoUnfinishedRollback(vmid, config);
+    ConfigLock.requireUnlocked(vmid, config, ignoreLock || asleep.isPresent());
+    ConfigLock.requireNoUnfinishedRollback(vmid, config);
     requireNoTemplate(vmid, config);
     endWaiting(vmid);
-    if (at.process(vmid).isPresent()) {
+    if (processes.find(vmid).isPresent()) {
       throw new Refused("VM " + vmid + " already running");
     }
     try {
       return startStopped(vmid, config, recovered, once, permitted, progress);
     } finally { // after a failure all volumes, else those that only the start needed
-      new ActiveVolumes(at).release(vmid);
+      activeVolumes.release(vmid);
     }
   }
 
@@ -151,8 +200,7 @@ public final class GuestStart {
     Prepared prepared;
     // The script may be what provides a CD image, whose absence fails no start.
     boolean hookRan =
-        current.get("hookscript").isPresent()
-            && !new CdImages(at).missing(current.values()).isEmpty();
+        current.get("hookscript").isPresent() && !cdImages.missing(current.values()).isEmpty();
     if (hookRan) {
       preStart(vmid, current, progress);
     }
@@ -171,7 +219,7 @@ public final class GuestStart {
     Optional<SavedState> state = prepared.state();
     Optional<Hardware> hardware = state.map(SavedState::hardware);
     if (!current.text().equals(config.text())) {
-      new GuestDisks(at).drop(vmid, current, freed, progress);
+      newDisksFactory.drop(vmid, current, freed, progress);
     }
     if (asleep.isEmpty()) {
       seeds.write(vmid, current);
@@ -185,7 +233,7 @@ public final class GuestStart {
       current = woken(vmid, asleep.get(), state.orElseThrow(), progress);
     }
     seeds.note(vmid, current);
-    new HookScript(at.storages()).tell(vmid, current, HookScript.Turn.POST_START, progress);
+    new HookScript(storages).tell(vmid, current, HookScript.Turn.POST_START, progress);
     return process;
   }
 
@@ -202,23 +250,23 @@ public final class GuestStart {
       StartOverrides once,
       Progress progress)
       throws IOException, InterruptedException {
-    CloudInit.allocateMissing(at.storages(), vmid, current);
+    CloudInit.allocateMissing(storages, vmid, current);
     Optional<SavedState> state = asleep.isPresent() ? saved(asleep.get()) : Optional.empty();
     Optional<Hardware> hardware = state.map(SavedState::hardware);
-    VmConfig run = current.withValues(new CdImages(at).forRun(current.values(), progress));
+    VmConfig run = current.withValues(cdImages.forRun(current.values(), progress));
     Launch launch = launches.of(vmid, once.over(run.values()), hardware, true);
     // Told, not counted: clients take a task that ends with warnings for one that failed.
     launch.warnings().forEach(warning -> progress.line("WARN: " + warning));
-    new SharedDiskCheck(at).of(vmid, current).forEach(shared -> progress.line("WARN: " + shared));
-    LaunchPlanner.requireBridges(launch.taps(), at.taps());
+    sharedDiskCheck.of(vmid, current).forEach(shared -> progress.line("WARN: " + shared));
+    LaunchPlanner.requireBridges(launch.taps(), taps);
     HostResources.require(launch.needs());
     return new Prepared(run, state, launch);
   }
 
   private void preStart(VmId vmid, VmConfig current, Progress progress)
       throws IOException, InterruptedException {
-    at.postStops().tell(at, vmid, progress);
-    HookScript hook = new HookScript(at.storages());
+    postStops.tell(vmid, progress);
+    HookScript hook = new HookScript(storages);
     try {
       hook.run(vmid, current, HookScript.Turn.PRE_START, progress);
     } catch (IOException no) {
@@ -227,9 +275,9 @@ public final class GuestStart {
   }
 
   private Optional<SavedState> saved(VolumeId volume) throws IOException, InterruptedException {
-    at.storages().activate(volume);
+    storages.activate(volume);
     SavedState state;
-    try (VolumeFile file = VolumeFile.of(at, volume)) {
+    try (VolumeFile file = VolumeFile.of(settings, storages, volume)) {
       state = SavedState.read(file.path());
     }
     Set<String> missing =
@@ -248,15 +296,15 @@ public final class GuestStart {
   private VmConfig woken(VmId vmid, VolumeId volume, SavedState state, Progress progress)
       throws IOException, InterruptedException {
     boolean awake = false;
-    try (NewDisks gone = NewDisks.of(at, vmid)) {
+    try (NewDisks gone = newDisksFactory.of(vmid)) {
       progress.line("loading the VM's memory from '" + volume + "'");
-      at.storages().activate(volume); // a first attempt to start may have deactivated it
+      storages.activate(volume); // a first attempt to start may have deactivated it
       VmConfig config;
-      try (VolumeFile file = VolumeFile.of(at, volume)) {
+      try (VolumeFile file = VolumeFile.of(settings, storages, volume)) {
         hibernation.wake(vmid, state, file.path());
-        config = Hibernation.awake(at.config(vmid));
+        config = Hibernation.awake(store.require(vmid));
         gone.replace(List.of(volume));
-        at.store().write(vmid, config);
+        store.write(vmid, config);
         awake = true;
       }
       gone.keepAndFree(progress);
@@ -280,7 +328,7 @@ public final class GuestStart {
     Check still =
         () -> {
           permitted.run();
-          if (at.store().read(vmid).isEmpty()) {
+          if (store.read(vmid).isEmpty()) {
             throw new Refused(
                 "VM " + vmid + " moved to another node while it was being started here");
           }
@@ -304,7 +352,7 @@ public final class GuestStart {
   private boolean lockedHere(VmConfig config) throws IOException {
     for (Drive drive : Drive.in(config.values())) {
       Optional<VolumeId> volume = drive.volume();
-      String place = volume.isPresent() ? at.storages().address(volume.get()) : "";
+      String place = volume.isPresent() ? storages.address(volume.get()) : "";
       if (place.startsWith("/") && locks.held(Path.of(place))) {
         return true;
       }
@@ -326,14 +374,14 @@ public final class GuestStart {
       // Only the source knows which images are in use; those are needed as disks are.
       SortedMap<String, String> values = CdImages.ejected(config.values(), hardware.ejected());
       Launch launch = launches.of(vmid, values, Optional.of(hardware), true);
-      LaunchPlanner.requireBridges(launch.taps(), at.taps());
+      LaunchPlanner.requireBridges(launch.taps(), taps);
       HostResources.require(launch.needs());
       QemuProcess process = run(vmid, launch, limit(config), mark, Progress.SILENT);
       waiting = true;
       return process;
     } finally {
       if (!waiting) {
-        new ActiveVolumes(at).release(vmid, GuestDisks.references(config));
+        activeVolumes.release(vmid, GuestDisks.references(config));
       }
     }
   }
@@ -343,10 +391,10 @@ public final class GuestStart {
    * start: it never ran, unless it was just let run.
    */
   private void endWaiting(VmId vmid) throws IOException, InterruptedException {
-    if (at.marks().incoming(vmid).isEmpty() || at.process(vmid).isEmpty()) {
+    if (marks.incoming(vmid).isEmpty() || processes.find(vmid).isEmpty()) {
       return;
     }
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       if (new ReceivingQemu(qmp).look() == Incoming.Qemu.RUNNING) {
         return;
       }
@@ -361,12 +409,12 @@ public final class GuestStart {
 
   private QemuProcess run(VmId vmid, Launch launch, Duration limit, Check before, Progress progress)
       throws IOException, InterruptedException {
-    Files.createDirectories(at.settings().run());
-    at.removeRuntimeState(vmid);
+    Files.createDirectories(settings.run());
+    cleanup.removeRuntimeState(vmid);
     boolean running = false;
     try {
-      at.taps().make(vmid, launch.taps());
-      new HostResources(at.files(), pci).make(vmid, launch.beside());
+      taps.make(vmid, launch.taps());
+      new HostResources(runFiles, pci).make(vmid, launch.beside());
       before.run();
       Program.Result result =
           Program.run(OwnScope.argv(vmid, launch.beside().shares(), launch.argv()), limit);
@@ -375,10 +423,10 @@ public final class GuestStart {
         throw LOCKED.matcher(failed).find() ? new ImageLocked(failed) : new IOException(failed);
       }
       result.errors().lines().forEach(progress::warn);
-      try (QmpClient qmp = at.qmp(vmid)) {
-        qmp.execute("query-status", Workplace.QMP_LIMIT);
+      try (QmpClient qmp = processes.qmp(vmid)) {
+        qmp.execute("query-status", QemuProcesses.QMP_LIMIT);
         for (String card : launch.unplugged()) {
-          qmp.execute("set_link", Map.of("name", card, "up", false), Workplace.QMP_LIMIT);
+          qmp.execute("set_link", Map.of("name", card, "up", false), QemuProcesses.QMP_LIMIT);
         }
         ChangingQemu devices = new ChangingQemu(qmp);
         for (Map.Entry<String, Throttle> drive : launch.speeds().entrySet()) {
@@ -388,11 +436,13 @@ public final class GuestStart {
           devices.balloon(launch.balloonBytes());
         }
         if (launch.goes()) {
-          qmp.execute("cont", Workplace.QMP_LIMIT);
+          qmp.execute("cont", QemuProcesses.QMP_LIMIT);
         }
       }
       QemuProcess process =
-          at.process(vmid).orElseThrow(() -> new IOException("start failed: QEMU ended at once"));
+          processes
+              .find(vmid)
+              .orElseThrow(() -> new IOException("start failed: QEMU ended at once"));
       HostResources.pin(process.pid(), launch.beside(), progress);
       running = true;
       return process;
@@ -407,8 +457,8 @@ public final class GuestStart {
   public void undo(VmId vmid) throws IOException {
     Whole.run(
         () -> {
-          if (at.kill(vmid).isEmpty()) {
-            at.tidy(vmid);
+          if (processes.kill(vmid).isEmpty()) {
+            cleanup.afterExit(vmid);
           }
         });
   }
@@ -421,6 +471,6 @@ public final class GuestStart {
   }
 
   private Duration limit(VmConfig config) {
-    return at.settings().startLimit(config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT));
+    return settings.startLimit(config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT));
   }
 }

@@ -5,22 +5,60 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.HookScript;
+import org.quorate.guest.cleanup.PostStopHooks;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.node.Storages;
 
 /** Ends one guest: hard, or by asking it to shut down. */
 public final class GuestStop {
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final RunFiles runFiles;
+  private final PostStopHooks postStops;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final RuntimeCleanup cleanup;
+  private final BootQueue bootQueue;
+  private final Marks marks;
 
-  public GuestStop(Workplace at) {
-    this.at = at;
+  public GuestStop(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      RunFiles runFiles,
+      PostStopHooks postStops,
+      GuestLocker locker,
+      QemuProcesses processes,
+      RuntimeCleanup cleanup,
+      BootQueue bootQueue,
+      Marks marks) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.runFiles = runFiles;
+    this.postStops = postStops;
+    this.locker = locker;
+    this.processes = processes;
+    this.cleanup = cleanup;
+    this.bootQueue = bootQueue;
+    this.marks = marks;
   }
 
   /**
@@ -28,8 +66,8 @@ public final class GuestStop {
    * configuration has moved away or cannot be read: HA must be able to clear a node of it.
    */
   public void requireAllowed(VmId vmid, boolean ignoreLock) throws IOException {
-    if (!ignoreLock || at.process(vmid).isEmpty()) {
-      Workplace.requireUnlocked(vmid, at.config(vmid), ignoreLock);
+    if (!ignoreLock || processes.find(vmid).isEmpty()) {
+      ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
     }
   }
 
@@ -51,18 +89,18 @@ public final class GuestStop {
    */
   public void stop(VmId vmid, Optional<Duration> patience, Progress progress)
       throws IOException, InterruptedException {
-    var found = at.process(vmid);
+    var found = processes.find(vmid);
     if (found.isEmpty()) {
-      at.tidy(vmid);
-      at.postStops().tell(at, vmid, progress);
+      cleanup.afterExit(vmid);
+      postStops.tell(vmid, progress);
       return;
     }
     QemuProcess process = found.get();
     sayBefore(vmid, progress);
-    Duration usual = at.settings().quitLimit();
+    Duration usual = settings.quitLimit();
     Duration limit = patience.map(all -> all.dividedBy(2)).orElse(usual);
     boolean ended =
-        quit(vmid, patience.isPresent() ? limit : Workplace.QMP_LIMIT, progress)
+        quit(vmid, patience.isPresent() ? limit : QemuProcesses.QMP_LIMIT, progress)
             && process.awaitExit(limit);
     if (!ended) {
       progress.line("QEMU did not quit by itself: sending SIGTERM");
@@ -82,20 +120,20 @@ public final class GuestStop {
               + process.pid()
               + ") does not end, not even by SIGKILL: its storage may hang");
     }
-    at.tidy(vmid);
-    at.postStops().tell(at, vmid, progress);
+    cleanup.afterExit(vmid);
+    postStops.tell(vmid, progress);
   }
 
   /** The administrator's script hears of it; a guest whose configuration moved away has none. */
   private void sayBefore(VmId vmid, Progress progress) throws IOException, InterruptedException {
-    Optional<VmConfig> config = at.store().read(vmid);
+    Optional<VmConfig> config = store.read(vmid);
     if (config.isPresent()) {
-      new HookScript(at.storages()).tell(vmid, config.get(), HookScript.Turn.PRE_STOP, progress);
+      new HookScript(storages).tell(vmid, config.get(), HookScript.Turn.PRE_STOP, progress);
     }
   }
 
   private boolean quit(VmId vmid, Duration limit, Progress progress) throws InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid, limit)) {
+    try (QmpClient qmp = processes.qmp(vmid, limit)) {
       qmp.execute("quit", limit);
       return true;
     } catch (IOException noAnswer) {
@@ -117,12 +155,12 @@ public final class GuestStop {
       throws IOException, InterruptedException {
     QemuProcess process;
     Optional<String> deaf;
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       requireAllowed(vmid, ignoreLock);
-      at.bootQueue().settle(vmid);
-      var found = at.process(vmid);
+      bootQueue.settle(vmid);
+      var found = processes.find(vmid);
       if (found.isEmpty()) {
-        at.tidy(vmid);
+        cleanup.afterExit(vmid);
         return true;
       }
       process = found.get();
@@ -139,8 +177,8 @@ public final class GuestStop {
     if (!ended && !force) {
       throw new IOException(failure + ": " + deaf.orElse("wait longer or stop it"));
     }
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      boolean another = at.process(vmid).filter(p -> p.pid() != process.pid()).isPresent();
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      boolean another = processes.find(vmid).filter(p -> p.pid() != process.pid()).isPresent();
       if (!another) {
         stop(vmid, progress);
       }
@@ -160,7 +198,7 @@ public final class GuestStop {
   /** QEMU removes its pid file at every orderly exit. */
   private boolean leftPidFile(VmId vmid, QemuProcess process) throws IOException {
     try {
-      String pid = ReadLimit.DEFAULT.readString(Path.of(at.files().pid(vmid))).strip();
+      String pid = ReadLimit.DEFAULT.readString(Path.of(runFiles.pid(vmid))).strip();
       return pid.equals(Long.toString(process.pid()));
     } catch (NoSuchFileException removed) {
       return false;
@@ -170,7 +208,7 @@ public final class GuestStop {
   private Optional<String> request(VmId vmid, QemuProcess process, boolean force, Progress progress)
       throws IOException, InterruptedException {
     try {
-      return new ShutdownRequest(at, vmid, progress).send();
+      return new ShutdownRequest(store, runFiles, processes, marks, vmid, progress).send();
     } catch (IOException failed) {
       if (!force && process.alive()) {
         throw failed;

@@ -16,7 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.RunningArrangement;
 import org.quorate.guest.migration.Sending;
@@ -24,9 +28,10 @@ import org.quorate.guest.migration.Transfer;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.GuestFreeze;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.VolumeFile;
@@ -43,6 +48,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /**
  * Guests whose memory lies on a volume while they do not run. QEMU's stream goes through a socket:
@@ -60,11 +66,38 @@ public final class Hibernation {
   /** For the state of devices, of which graphics cards have most, and the volume's head. */
   private static final long BESIDE_MEMORY = 320L << 20;
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final RunFiles runFiles;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final GuestFreeze guestFreeze;
+  private final DiskCopy diskCopy;
+  private final NewDisks.Factory newDisksFactory;
   private final GuestStop stop;
 
-  public Hibernation(Workplace at, GuestStop stop) {
-    this.at = at;
+  public Hibernation(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      RunFiles runFiles,
+      GuestLocker locker,
+      QemuProcesses processes,
+      GuestFreeze guestFreeze,
+      DiskCopy diskCopy,
+      NewDisks.Factory newDisksFactory,
+      GuestStop stop) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.runFiles = runFiles;
+    this.locker = locker;
+    this.processes = processes;
+    this.guestFreeze = guestFreeze;
+    this.diskCopy = diskCopy;
+    this.newDisksFactory = newDisksFactory;
+
     this.stop = stop;
   }
 
@@ -99,20 +132,19 @@ public final class Hibernation {
    */
   public void suspend(VmId vmid, Optional<StorageId> wanted, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
-      at.requireRunning(vmid);
-      new GuestFreeze(at).thawBeforeMemoryIsCopied(vmid, progress);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, false);
+      processes.requireRunning(vmid);
+      guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
       Room room = room(vmid, "suspend", wanted.orElseGet(() -> storage(config)));
       boolean saved = false;
-      NewDisks fresh = NewDisks.of(at, vmid);
+      NewDisks fresh = newDisksFactory.of(vmid);
       try (fresh) {
         fresh.add(room.volume());
-        at.store()
-            .write(vmid, config.with("lock", "suspending").with(STATE, room.volume().toString()));
+        store.write(vmid, config.with("lock", "suspending").with(STATE, room.volume().toString()));
         save(vmid, room, progress);
-        at.store().write(vmid, at.config(vmid).with("lock", ASLEEP));
+        store.write(vmid, store.require(vmid).with("lock", ASLEEP));
         saved = true;
         fresh.keep();
       } finally {
@@ -135,7 +167,7 @@ public final class Hibernation {
    */
   private void forget(VmId vmid, VmConfig awake, NewDisks memory) throws IOException {
     try {
-      at.store().conclude(vmid, awake);
+      store.conclude(vmid, awake);
     } finally {
       memory.undo();
     }
@@ -152,8 +184,8 @@ public final class Hibernation {
 
   private Room room(VmId vmid, String name, StorageId storage)
       throws IOException, InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
-      var argv = at.process(vmid).orElseThrow().argv();
+    try (QmpClient qmp = processes.qmp(vmid)) {
+      var argv = processes.find(vmid).orElseThrow().argv();
       Hardware hardware = RunningArrangement.of(argv, qmp);
       long modules = hardware.arrangement().dimms().stream().mapToLong(m -> (long) m << 20).sum();
       Set<String> flags =
@@ -162,7 +194,7 @@ public final class Hibernation {
               : Set.of();
       DiskSize size = new DiskSize(hardware.memoryKibibytes() * 1024 + modules + BESIDE_MEMORY);
       String own = "vm-" + vmid + "-state-" + name;
-      VolumeId volume = at.storages().create(storage, vmid, own, DiskFormat.RAW, size).id();
+      VolumeId volume = storages.create(storage, vmid, own, DiskFormat.RAW, size).id();
       return new Room(volume, hardware, flags);
     }
   }
@@ -170,13 +202,13 @@ public final class Hibernation {
   private void save(VmId vmid, Room room, Progress progress)
       throws IOException, InterruptedException {
     progress.line("saving the VM's memory to '" + room.volume() + "'");
-    at.storages().activate(room.volume());
-    try (VolumeFile file = VolumeFile.of(at, room.volume());
-        QmpClient qmp = at.qmp(vmid)) {
+    storages.activate(room.volume());
+    try (VolumeFile file = VolumeFile.of(settings, storages, room.volume());
+        QmpClient qmp = processes.qmp(vmid)) {
       long bytes = save(vmid, qmp, room.hardware(), room.cpuFlags(), file.path());
       progress.line("saved " + (bytes >> 20) + " MiB");
     } finally {
-      DiskCopy.deactivate(at, room.volume());
+      diskCopy.deactivate(room.volume());
     }
   }
 
@@ -188,10 +220,10 @@ public final class Hibernation {
   /** Writes a guest's memory beside what its disks hold at the same moment; then it goes on. */
   public void keep(VmId vmid, Room room, Disks disks, Progress progress)
       throws IOException, InterruptedException {
-    new GuestFreeze(at).thawBeforeMemoryIsCopied(vmid, progress);
+    guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
     boolean runs =
-        at.blocks(vmid).execute("query-status", Map.of()).path("running").asBoolean(false);
-    var stopped = at.blocks(vmid).execute("stop", Map.of());
+        processes.blocks(vmid).execute("query-status", Map.of()).path("running").asBoolean(false);
+    var stopped = processes.blocks(vmid).execute("stop", Map.of());
     try {
       disks.run();
       save(vmid, room, progress);
@@ -211,13 +243,13 @@ public final class Hibernation {
       VmId vmid, VmConfig config, VolumeId memory, NewDisks.Taker allocated, Progress progress)
       throws IOException, InterruptedException {
     Volume saved =
-        at.storages()
+        storages
             .find(memory)
             .orElseThrow(() -> new Refused("the VM's memory '" + memory + "' does not exist"));
     String own = "vm-" + vmid + "-state-suspend";
-    Volume copy = at.storages().create(memory.storage(), vmid, own, DiskFormat.RAW, saved.size());
+    Volume copy = storages.create(memory.storage(), vmid, own, DiskFormat.RAW, saved.size());
     allocated.add(copy.id());
-    DiskCopy copies = new DiskCopy(at);
+    DiskCopy copies = diskCopy;
     try (DiskCopy.Source source = copies.open(saved, Optional.empty())) {
       copies.fill("the memory", source.arguments(), copy, progress);
     }
@@ -228,7 +260,7 @@ public final class Hibernation {
   private void goOn(VmId vmid) throws IOException {
     Whole.run(
         () -> {
-          try (QmpClient qmp = at.qmp(vmid)) {
+          try (QmpClient qmp = processes.qmp(vmid)) {
             SendingQemu qemu = new SendingQemu(qmp);
             qemu.cancel(); // a stream that comes to its end would stop the guest again
             for (int look = 0;
@@ -250,7 +282,7 @@ public final class Hibernation {
 
   private long save(VmId vmid, QmpClient qmp, Hardware hardware, Set<String> flags, Path volume)
       throws IOException, InterruptedException {
-    Path socket = Path.of(at.files().state(vmid));
+    Path socket = Path.of(runFiles.state(vmid));
     Files.deleteIfExists(socket);
     try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       listener.bind(UnixDomainSocketAddress.of(socket));
@@ -291,9 +323,9 @@ public final class Hibernation {
 
   /** Gives a QEMU that waits what was saved, and lets the guest go on. */
   void wake(VmId vmid, SavedState state, Path volume) throws IOException, InterruptedException {
-    Path socket = Path.of(at.files().state(vmid));
+    Path socket = Path.of(runFiles.state(vmid));
     Files.deleteIfExists(socket);
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       qmp.execute("migrate-incoming", Map.of("uri", "unix:" + socket), LIMIT);
       try (SocketChannel qemu = LocalSocket.connect(socket, LIMIT)) {
         state.send(volume, qemu);

@@ -5,14 +5,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.monitor.PauseState;
 import org.quorate.guest.monitor.PauseTracker;
 import org.quorate.guest.monitor.StatusReader;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
@@ -20,7 +23,13 @@ import org.quorate.model.VmId;
  * Asks a guest's operating system to shut down: through its agent where one answers, since desktops
  * and Windows often ignore the power button, and else by the button.
  */
-record ShutdownRequest(Workplace at, VmId vmid, Progress progress) {
+record ShutdownRequest(
+    ConfigStore store,
+    RunFiles runFiles,
+    QemuProcesses processes,
+    Marks marks,
+    VmId vmid,
+    Progress progress) {
   /** For the agent to answer, and to refuse; success has no answer. */
   private static final Duration AGENT_LIMIT = Duration.ofSeconds(3);
 
@@ -31,29 +40,28 @@ record ShutdownRequest(Workplace at, VmId vmid, Progress progress) {
    * @throws IOException if QEMU does not take commands
    */
   Optional<String> send() throws IOException, InterruptedException {
-    Optional<VmConfig> config = at.store().read(vmid);
+    Optional<VmConfig> config = store.read(vmid);
     boolean agent;
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       String state = PauseTracker.state(qmp);
       if (PauseState.DEAD.contains(state)) {
         return Optional.of(PauseState.of(vmid, state).reason());
       }
       // A lock or a migration may be the reason for the pause, and then it must last.
-      boolean ours =
-          config.filter(c -> c.get("lock").isEmpty()).isPresent() && !at.marks().has(vmid);
+      boolean ours = config.filter(c -> c.get("lock").isEmpty()).isPresent() && !marks.has(vmid);
       if (state.equals("suspended") || (state.equals("paused") && ours)) {
         progress.line("VM " + vmid + " is " + state + ": resuming it, so that it can shut down");
-        qmp.execute(state.equals("paused") ? "cont" : "system_wakeup", Workplace.QMP_LIMIT);
-        Files.deleteIfExists(PauseTracker.pauseMark(at, vmid));
+        qmp.execute(state.equals("paused") ? "cont" : "system_wakeup", QemuProcesses.QMP_LIMIT);
+        Files.deleteIfExists(processes.pauseMark(vmid));
       }
       agent =
           config.map(StatusReader::agent).orElse(true)
-              && Files.exists(Path.of(at.files().agent(vmid)))
-              && !AgentChannel.isTaken(qmp, Workplace.QMP_LIMIT);
+              && Files.exists(Path.of(runFiles.agent(vmid)))
+              && !AgentChannel.isTaken(qmp, QemuProcesses.QMP_LIMIT);
     }
     if (!agent || !throughAgent()) {
-      try (QmpClient qmp = at.qmp(vmid)) {
-        qmp.execute("system_powerdown", Workplace.QMP_LIMIT);
+      try (QmpClient qmp = processes.qmp(vmid)) {
+        qmp.execute("system_powerdown", QemuProcesses.QMP_LIMIT);
       }
     }
     return Optional.empty();
@@ -61,7 +69,7 @@ record ShutdownRequest(Workplace at, VmId vmid, Progress progress) {
 
   private boolean throughAgent() {
     try {
-      GuestAgent.shutdown(Path.of(at.files().agent(vmid)), AGENT_LIMIT);
+      GuestAgent.shutdown(Path.of(runFiles.agent(vmid)), AGENT_LIMIT);
       progress.line("shutdown requested through the guest agent");
       return true;
     } catch (IOException failed) {

@@ -11,8 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.CustomCloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
@@ -20,6 +23,7 @@ import org.quorate.guest.config.SharedFolder;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.launch.ClusterDefinitions;
 import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.HostLoans;
 import org.quorate.guest.qemu.HugePages;
 import org.quorate.guest.qemu.Launch;
@@ -28,7 +32,7 @@ import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.replication.files.Holdings;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.runtime.HostResources;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.start.HostMemory;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.guest.volume.CdImages;
@@ -36,6 +40,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeProbe;
 import org.quorate.storage.process.BoundedQueries;
 
@@ -70,12 +75,30 @@ public final class StartCheck {
     }
   }
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final Taps taps;
+  private final QemuProcesses processes;
+  private final Predicate<VmId> hasReplica;
   private final LaunchPlanner launches;
   private final BoundedQueries<List<Need>, List<Need>> paths = new BoundedQueries<>();
 
-  public StartCheck(Workplace at, LaunchPlanner launches) {
-    this.at = at;
+  public StartCheck(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      Taps taps,
+      QemuProcesses processes,
+      Predicate<VmId> hasReplica,
+      LaunchPlanner launches) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.taps = taps;
+    this.processes = processes;
+    this.hasReplica = hasReplica;
+
     this.launches = launches;
   }
 
@@ -85,7 +108,7 @@ public final class StartCheck {
    * @throws Refused if no node has the guest
    */
   public Result of(VmId vmid) throws IOException, InterruptedException {
-    VmConfig config = at.configOfAnyNode(vmid);
+    VmConfig config = store.requireOnAnyNode(vmid);
     Set<StartObstacle> found = new LinkedHashSet<>();
     try {
       Optional<VolumeId> state = Hibernation.of(config);
@@ -93,13 +116,13 @@ public final class StartCheck {
           state.isPresent()
               ? config.values()
               : new TreeMap<>(config.pending().over(config.values()));
-      if (at.process(vmid).isEmpty()) {
+      if (processes.find(vmid).isEmpty()) {
         List<Need> needs = new ArrayList<>(devices(values));
         List<StartObstacle> ofHost = host(vmid, values, needs);
         BoundedQueries.Pending<List<Need>> absent =
             paths.start(needs, needs, LIMIT, () -> HostResources.absent(needs));
         // A failover to a replica discards saved memory, which may be on the failed node.
-        found.addAll(volumes(vmid, values, state.filter(saved -> !at.replicas().has(vmid))));
+        found.addAll(volumes(vmid, values, state.filter(saved -> !hasReplica.test(vmid))));
         found.addAll(ofHost);
         found.addAll(
             absent
@@ -116,7 +139,7 @@ public final class StartCheck {
   private Duration timeout(SortedMap<String, String> values, boolean hibernated) {
     int mebibytes = memory(values).mebibytes();
     return PREPARATION
-        .plus(at.settings().startLimit(memory(values)))
+        .plus(settings.startLimit(memory(values)))
         .plusSeconds(hibernated ? mebibytes / RESTORE_MEBIBYTES_PER_SECOND : 0);
   }
 
@@ -128,10 +151,10 @@ public final class StartCheck {
       VmId vmid, SortedMap<String, String> values, Optional<VolumeId> state)
       throws IOException, InterruptedException {
     List<VolumeId> arriving =
-        new Holdings(at.settings().replicas())
+        new Holdings(settings.replicas())
             .read(vmid).arriving().stream().map(CopiedDisk::volume).toList();
     List<StartObstacle> found = new ArrayList<>();
-    for (var probed : at.storages().probe().probe(needed(values, state), LIMIT).entrySet()) {
+    for (var probed : storages.probe().probe(needed(values, state), LIMIT).entrySet()) {
       VolumeId volume = probed.getKey();
       String storage = volume.storage().toString();
       String text = probed.getValue().text();
@@ -220,8 +243,7 @@ public final class StartCheck {
     }
     needs.addAll(launch.needs());
     for (Tap tap : launch.taps()) {
-      at.taps()
-          .refusal(tap)
+      taps.refusal(tap)
           .ifPresent(
               why -> found.add(new StartObstacle(StartObstacle.Kind.BRIDGE, tap.bridge(), why)));
     }

@@ -10,13 +10,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.balloon.FairMemory;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
@@ -24,19 +26,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Memory that guests lend to a host that is short of it. */
-final class Balloons {
+public final class Balloons {
   private static final Logger LOG = LoggerFactory.getLogger(Balloons.class);
   private static final Pattern TOTAL = Pattern.compile("(?m)^MemTotal:\\s*([0-9]{1,15}) kB");
   private static final int SHARES = 1000;
   private static final int PERCENT = 100;
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final QemuProcesses processes;
+  private final Marks marks;
 
   /** Guests that have all of theirs as far as is known: asked again when the host is short. */
   private final Set<VmId> whole = new HashSet<>();
 
-  Balloons(Workplace at) {
-    this.at = at;
+  public Balloons(ConfigStore store, QemuProcesses processes, Marks marks) {
+    this.store = store;
+    this.processes = processes;
+    this.marks = marks;
   }
 
   /** One look at the host and at the guests that lend. */
@@ -51,7 +57,7 @@ final class Balloons {
     if (used * PERCENT > mebibytes * target) {
       whole.clear();
     }
-    Set<VmId> started = at.started();
+    Set<VmId> started = processes.started();
     whole.retainAll(started);
     List<FairMemory.Guest> guests = new ArrayList<>();
     for (VmId vmid : started) {
@@ -61,7 +67,7 @@ final class Balloons {
     }
     Map<VmId, Long> changes = FairMemory.divide(mebibytes << 20, used << 20, target, guests);
     for (Map.Entry<VmId, Long> change : changes.entrySet()) {
-      try (QmpClient qmp = at.qmp(change.getKey())) {
+      try (QmpClient qmp = processes.qmp(change.getKey())) {
         new ChangingQemu(qmp).balloon(change.getValue());
       } catch (IOException ended) {
         LOG.debug("VM {} does not hear of its memory", change.getKey(), ended);
@@ -77,16 +83,17 @@ final class Balloons {
   /** A guest that can do with less than all of its memory. */
   private Optional<FairMemory.Guest> lender(VmId vmid) throws InterruptedException {
     try {
-      Optional<VmConfig> config = at.store().read(vmid);
+      Optional<VmConfig> config = store.read(vmid);
       long most =
           config.flatMap(c -> c.get("memory")).map(Memory::parse).orElse(Memory.DEFAULT).bytes();
       long least = number(config, "balloon", 0) << 20;
       int shares = (int) number(config, "shares", SHARES);
-      if (least <= 0 || least >= most || shares == 0 || at.marks().incoming(vmid).isPresent()) {
+      if (least <= 0 || least >= most || shares == 0 || marks.incoming(vmid).isPresent()) {
         return Optional.empty();
       }
-      try (QmpClient qmp = at.qmp(vmid)) {
-        long now = qmp.execute("query-balloon", Workplace.QMP_LIMIT).path("actual").asLong(most);
+      try (QmpClient qmp = processes.qmp(vmid)) {
+        long now =
+            qmp.execute("query-balloon", QemuProcesses.QMP_LIMIT).path("actual").asLong(most);
         return Optional.of(
             new FairMemory.Guest(vmid, least, most, Math.clamp(now, least, most), shares));
       }

@@ -4,23 +4,35 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.VmId;
 import tools.jackson.databind.JsonNode;
 
 /** A running guest's machine: its buttons, its keyboard, and QEMU's monitor. */
 public final class MachineControl {
-  private final Workplace at;
+  private final ConfigStore store;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
   private final Balloons balloons;
   private final PauseTracker standstills;
 
-  public MachineControl(Workplace at, PauseTracker standstills) {
+  public MachineControl(
+      ConfigStore store,
+      GuestLocker locker,
+      QemuProcesses processes,
+      Balloons balloons,
+      PauseTracker standstills) {
     this.standstills = standstills;
-    this.at = at;
-    balloons = new Balloons(at);
+    this.store = store;
+    this.locker = locker;
+    this.processes = processes;
+    this.balloons = balloons;
   }
 
   /** Presses the guest's reset button. */
@@ -31,24 +43,24 @@ public final class MachineControl {
   /** Stops the guest's processors, or lets them go on; its memory stays. */
   public void pause(VmId vmid, boolean paused, boolean ignoreLock)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      Workplace.requireUnlocked(vmid, at.config(vmid), ignoreLock);
-      at.requireRunning(vmid);
-      try (QmpClient qmp = at.qmp(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
+      processes.requireRunning(vmid);
+      try (QmpClient qmp = processes.qmp(vmid)) {
         boolean asleep = !paused && PauseTracker.state(qmp).equals("suspended");
-        qmp.execute(paused ? "stop" : asleep ? "system_wakeup" : "cont", Workplace.QMP_LIMIT);
+        qmp.execute(paused ? "stop" : asleep ? "system_wakeup" : "cont", QemuProcesses.QMP_LIMIT);
       }
       standstills.request(vmid, paused);
       refreshState(vmid);
     }
     if (paused) {
-      at.blocks(vmid).forgetStill();
+      processes.blocks(vmid).forgetStill();
     }
   }
 
   /** So that lists show a change at once. */
   private void refreshState(VmId vmid) throws IOException, InterruptedException {
-    Optional<QemuProcess> process = at.process(vmid);
+    Optional<QemuProcess> process = processes.find(vmid);
     try {
       if (process.isPresent()) {
         var unused = standstills.ask(vmid, process.get());
@@ -83,11 +95,11 @@ public final class MachineControl {
 
   private JsonNode command(VmId vmid, boolean ignoreLock, String command, Map<String, ?> arguments)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      Workplace.requireUnlocked(vmid, at.config(vmid), ignoreLock);
-      at.requireRunning(vmid);
-      try (QmpClient qmp = at.qmp(vmid)) {
-        return qmp.execute(command, arguments, Workplace.QMP_LIMIT);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
+      processes.requireRunning(vmid);
+      try (QmpClient qmp = processes.qmp(vmid)) {
+        return qmp.execute(command, arguments, QemuProcesses.QMP_LIMIT);
       }
     }
   }

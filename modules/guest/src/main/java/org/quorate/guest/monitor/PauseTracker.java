@@ -14,17 +14,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.Ownership;
-import org.quorate.guest.backup.Backups;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeProbe;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +65,12 @@ public final class PauseTracker {
    */
   private record Diagnosis(PauseState standstill, boolean usable) {}
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final RunFiles runFiles;
+  private final GuestLocks locks;
+  private final QemuProcesses processes;
+  private final Marks marks;
   private final Ownership ownership;
 
   /** Replaced by every answer of a QEMU; a guest that executes has no entry. */
@@ -76,8 +85,21 @@ public final class PauseTracker {
   /** The guests that had a QEMU at the last {@link #poll}. */
   private Set<VmId> ran = Set.of();
 
-  public PauseTracker(Workplace at, Ownership ownership) {
-    this.at = at;
+  public PauseTracker(
+      ConfigStore store,
+      Storages storages,
+      RunFiles runFiles,
+      GuestLocks locks,
+      QemuProcesses processes,
+      Marks marks,
+      Ownership ownership) {
+    this.store = store;
+    this.storages = storages;
+    this.runFiles = runFiles;
+    this.locks = locks;
+    this.processes = processes;
+    this.marks = marks;
+
     this.ownership = ownership;
   }
 
@@ -96,16 +118,12 @@ public final class PauseTracker {
 
   /** Records whether somebody wants the guest paused; QEMU cannot tell after an I/O error. */
   void request(VmId vmid, boolean paused) throws IOException {
-    Path mark = pauseMark(at, vmid);
+    Path mark = processes.pauseMark(vmid);
     if (paused) {
       Files.write(mark, new byte[0]);
     } else {
       Files.deleteIfExists(mark);
     }
-  }
-
-  public static Path pauseMark(Workplace at, VmId vmid) {
-    return at.settings().run().resolve(vmid + ".paused");
   }
 
   /**
@@ -116,7 +134,7 @@ public final class PauseTracker {
    */
   public boolean poll(Listener listener) throws IOException, InterruptedException {
     Map<VmId, Seen> before = Map.copyOf(seen);
-    Map<VmId, QemuProcess> running = QemuProcess.findAll(at.files(), at.started());
+    Map<VmId, QemuProcess> running = QemuProcess.findAll(runFiles, processes.started());
     for (Map<VmId, ?> known : List.of(seen, reported, resumedNanos)) {
       known.keySet().retainAll(running.keySet());
     }
@@ -134,7 +152,7 @@ public final class PauseTracker {
 
   private void poll(VmId vmid, QemuProcess process, Listener listener) {
     try {
-      if (at.marks().has(vmid)) { // a migration owns the run state, and needs the monitor
+      if (marks.has(vmid)) { // a migration owns the run state, and needs the monitor
         seen.remove(vmid);
         return;
       }
@@ -178,7 +196,7 @@ public final class PauseTracker {
       throws IOException, InterruptedException {
     String state;
     SortedMap<String, Boolean> failed = new TreeMap<>();
-    try (QmpClient qmp = at.qmp(vmid, LIMIT)) {
+    try (QmpClient qmp = processes.qmp(vmid, LIMIT)) {
       state = state(qmp);
       if (state.equals(PauseState.IO_ERROR)) {
         for (JsonNode block : qmp.execute("query-block", LIMIT)) {
@@ -213,7 +231,7 @@ public final class PauseTracker {
    */
   private Diagnosis ioError(VmId vmid, SortedMap<String, Boolean> failed)
       throws IOException, InterruptedException {
-    VmConfig config = at.store().read(vmid).orElse(VmConfig.empty());
+    VmConfig config = store.read(vmid).orElse(VmConfig.empty());
     Map<VolumeId, VolumeProbe.Access> volumes = new HashMap<>();
     List<String> causes = new ArrayList<>();
     failed.forEach(
@@ -229,9 +247,9 @@ public final class PauseTracker {
                           volume, full ? VolumeProbe.Access.GROW : VolumeProbe.Access.READ));
         });
     boolean usable =
-        at.storages().probe().probe(volumes, LIMIT).values().stream()
+        storages.probe().probe(volumes, LIMIT).values().stream()
             .allMatch(result -> result.state() == VolumeProbe.State.USABLE);
-    boolean wanted = Files.exists(pauseMark(at, vmid));
+    boolean wanted = Files.exists(processes.pauseMark(vmid));
     String reason =
         "paused by an I/O error"
             + (causes.isEmpty() ? "" : ": " + String.join(", ", causes))
@@ -263,20 +281,20 @@ public final class PauseTracker {
     if (!ownership.isPresent()) {
       return;
     }
-    try (GuestLocks.@Nullable Held held = at.locks().take(vmid, Duration.ZERO)) {
-      Optional<VmConfig> config = at.store().read(vmid);
+    try (GuestLocks.@Nullable Held held = locks.take(vmid, Duration.ZERO)) {
+      Optional<VmConfig> config = store.read(vmid);
       Optional<String> lock = config.flatMap(present -> present.get("lock"));
-      boolean free = lock.map(Backups.LOCK::equals).orElse(held != null);
-      if (config.isEmpty() || !free || at.marks().has(vmid)) {
+      boolean free = lock.map(ConfigLock.BACKUP::equals).orElse(held != null);
+      if (config.isEmpty() || !free || marks.has(vmid)) {
         return;
       }
-      at.blocks(vmid).unlessStill(() -> resumeAfterIoError(vmid));
+      processes.blocks(vmid).unlessStill(() -> resumeAfterIoError(vmid));
     }
   }
 
   private void resumeAfterIoError(VmId vmid) throws IOException, InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid, LIMIT)) {
-      if (state(qmp).equals(PauseState.IO_ERROR) && !Files.exists(pauseMark(at, vmid))) {
+    try (QmpClient qmp = processes.qmp(vmid, LIMIT)) {
+      if (state(qmp).equals(PauseState.IO_ERROR) && !Files.exists(processes.pauseMark(vmid))) {
         resumedNanos.put(vmid, System.nanoTime());
         qmp.execute("cont", LIMIT);
       }

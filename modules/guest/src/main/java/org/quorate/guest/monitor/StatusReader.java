@@ -10,15 +10,19 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.ConfigVersions;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
@@ -51,16 +55,33 @@ public final class StatusReader {
     static final Known NOTHING = new Known("", Map.of());
   }
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final RunFiles runFiles;
+  private final Taps taps;
+  private final QemuProcesses nodeProcesses;
+  private final BootQueue bootQueue;
   private final PauseTracker standstills;
   private final Map<VmId, Sample> samples = new ConcurrentHashMap<>();
 
   /** Replaced by each {@link #all}; nothing where nobody counts the changes. */
   private volatile Known known = Known.NOTHING;
 
-  public StatusReader(Workplace at, PauseTracker standstills) {
+  public StatusReader(
+      GuestSettings settings,
+      ConfigStore store,
+      RunFiles runFiles,
+      Taps taps,
+      QemuProcesses nodeProcesses,
+      BootQueue bootQueue,
+      PauseTracker standstills) {
     this.standstills = standstills;
-    this.at = at;
+    this.settings = settings;
+    this.store = store;
+    this.runFiles = runFiles;
+    this.taps = taps;
+    this.nodeProcesses = nodeProcesses;
+    this.bootQueue = bootQueue;
   }
 
   /**
@@ -68,14 +89,14 @@ public final class StatusReader {
    */
   public GuestStatus status(VmId vmid, VmConfig config, boolean ask)
       throws IOException, InterruptedException {
-    return with(stopped(vmid, config), at.process(vmid), at.bootQueue().reason(vmid), ask);
+    return with(stopped(vmid, config), nodeProcesses.find(vmid), bootQueue.reason(vmid), ask);
   }
 
   /** This node's guests without asking QEMU; ordered by id. */
   public List<GuestStatus> all() throws IOException, InterruptedException {
     Map<VmId, Stopped> now = read();
-    Map<VmId, QemuProcess> processes = QemuProcess.findAll(at.files(), now.keySet());
-    Map<VmId, String> waiting = at.bootQueue().waiting();
+    Map<VmId, QemuProcess> processes = QemuProcess.findAll(runFiles, now.keySet());
+    Map<VmId, String> waiting = bootQueue.waiting();
     List<GuestStatus> all = new ArrayList<>();
     for (Map.Entry<VmId, Stopped> guest : now.entrySet()) {
       Optional<QemuProcess> process = Optional.ofNullable(processes.get(guest.getKey()));
@@ -91,13 +112,12 @@ public final class StatusReader {
 
   /** What the configurations say; only those that changed are read again. */
   private Map<VmId, Stopped> read() throws IOException {
-    Optional<ConfigVersions> versions =
-        ConfigVersions.read(at.settings().nodes(), at.settings().node());
+    Optional<ConfigVersions> versions = ConfigVersions.read(settings.nodes(), settings.node());
     String start = versions.map(ConfigVersions::start).orElse("");
     Known before = known;
     Map<VmId, Stopped> old = before.start().equals(start) ? before.guests() : Map.of();
     SortedMap<VmId, Stopped> now = new TreeMap<>();
-    for (VmId vmid : versions.isPresent() ? versions.get().guests().keySet() : at.store().local()) {
+    for (VmId vmid : versions.isPresent() ? versions.get().guests().keySet() : store.local()) {
       long version = versions.map(all -> all.guests().getOrDefault(vmid, 0L)).orElse(0L);
       Stopped same = old.get(vmid);
       if (same != null && same.version() == version) {
@@ -115,11 +135,11 @@ public final class StatusReader {
    * only if the node's directory does not have it either.
    */
   private Optional<VmConfig> counted(VmId vmid) throws IOException {
-    Optional<VmConfig> config = at.store().read(vmid);
+    Optional<VmConfig> config = store.read(vmid);
     for (int looks = 0;
-        config.isEmpty() && looks < LOOKS && at.store().local().contains(vmid);
+        config.isEmpty() && looks < LOOKS && store.local().contains(vmid);
         looks++) {
-      config = at.store().read(vmid);
+      config = store.read(vmid);
     }
     return config;
   }
@@ -153,14 +173,14 @@ public final class StatusReader {
 
   private GuestStatus.Run run(VmId vmid, QemuProcess process, int cpus, boolean ask)
       throws IOException, InterruptedException {
-    Taps.Traffic traffic = at.taps().traffic(vmid);
+    Taps.Traffic traffic = taps.traffic(vmid);
     String state = standstills.known(vmid, process).map(PauseState::state).orElse("");
     long read = 0;
     long written = 0;
     if (ask) {
       try {
         state = standstills.ask(vmid, process).map(PauseState::state).orElse("running");
-        try (QmpClient qmp = at.qmp(vmid, ASK_LIMIT)) {
+        try (QmpClient qmp = nodeProcesses.qmp(vmid, ASK_LIMIT)) {
           for (JsonNode block : qmp.execute("query-blockstats", ASK_LIMIT)) {
             read += block.path("stats").path("rd_bytes").asLong(0);
             written += block.path("stats").path("wr_bytes").asLong(0);

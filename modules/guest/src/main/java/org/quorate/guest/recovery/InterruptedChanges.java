@@ -4,12 +4,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -28,7 +29,8 @@ public final class InterruptedChanges {
   /** Who works on the guest goes first. */
   private static final Duration NO_WAIT = Duration.ZERO;
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final GuestLocks locks;
   private final Cluster cluster;
   private final Snapshots snapshots;
   private final Clones clones;
@@ -38,12 +40,15 @@ public final class InterruptedChanges {
   private final Set<VmId> left = ConcurrentHashMap.newKeySet();
 
   public InterruptedChanges(
-      Workplace at,
+      ConfigStore store,
+      GuestLocks locks,
       Cluster cluster,
       Snapshots snapshots,
       Clones clones,
       RecoveryListener findings) {
-    this.at = at;
+    this.store = store;
+    this.locks = locks;
+
     this.cluster = cluster;
     this.snapshots = snapshots;
     this.clones = clones;
@@ -59,7 +64,7 @@ public final class InterruptedChanges {
   private static String inHand(VmConfig config) {
     return config.get("lock").isEmpty()
         ? ""
-        : Snapshots.unfinishedRollback(config)
+        : ConfigLock.unfinishedRollback(config)
             .or(
                 () ->
                     config.snapshots().stream()
@@ -70,7 +75,7 @@ public final class InterruptedChanges {
   }
 
   private static String state(VmConfig config, String snapshot) {
-    return config.snapshot(snapshot).orElseThrow().getOrDefault(Snapshots.STATE, "");
+    return config.snapshot(snapshot).orElseThrow().getOrDefault(ConfigLock.SNAPSHOT_STATE, "");
   }
 
   /** Says what the one before would have said to its task. */
@@ -89,7 +94,7 @@ public final class InterruptedChanges {
   /** Looks once; what the cluster or a storage does not allow now is done the next time. */
   public void look() throws InterruptedException {
     for (VmId vmid : cluster.quorate() ? left : Set.<VmId>of()) {
-      try (GuestLocks.Held held = at.locks().take(vmid, NO_WAIT)) {
+      try (GuestLocks.Held held = locks.take(vmid, NO_WAIT)) {
         if (held != null) {
           finish(vmid);
           left.remove(vmid);
@@ -101,16 +106,16 @@ public final class InterruptedChanges {
   }
 
   private void finish(VmId vmid) throws IOException, InterruptedException {
-    if (!at.store().local().contains(vmid)) {
+    if (!store.local().contains(vmid)) {
       return; // it runs elsewhere now
     }
-    VmConfig config = at.config(vmid);
+    VmConfig config = store.require(vmid);
     VmConfig unlocked = config.without("lock");
     String snapshot = inHand(config);
     Progress told = new Told(vmid, findings);
     if (Clones.isBegun(config)) {
       clones.makeTemplate(vmid, unlocked, told);
-    } else if (Snapshots.unfinishedRollback(config).filter(snapshot::equals).isPresent()) {
+    } else if (ConfigLock.unfinishedRollback(config).filter(snapshot::equals).isPresent()) {
       snapshots.goBack(vmid, config, snapshot, told);
     } else if (!snapshot.isEmpty()) {
       snapshots.remove(vmid, unlocked, snapshot, false, told);

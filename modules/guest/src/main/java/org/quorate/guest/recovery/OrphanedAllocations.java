@@ -7,18 +7,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
 import org.quorate.guest.disk.Reassignment;
+import org.quorate.guest.files.PendingAllocations;
 import org.quorate.guest.files.PendingAllocations.Making;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.VolumeUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +31,18 @@ import org.slf4j.LoggerFactory;
  * Guests and disks that were being made when a daemon or the node was lost. A guest that has
  * nothing but its lock is removed, and so is each disk that no configuration of the cluster names.
  */
-public record OrphanedAllocations(Workplace at, Cluster cluster, RecoveryListener findings) {
+public record OrphanedAllocations(
+    GuestSettings settings,
+    ConfigStore store,
+    Storages storages,
+    GuestLocks locks,
+    QemuProcesses processes,
+    GuestLocks allocationLocks,
+    PendingAllocations allocations,
+    Reassignment reassignment,
+    DiskMove.Factory diskMoveFactory,
+    Cluster cluster,
+    RecoveryListener findings) {
   private static final Logger log = LoggerFactory.getLogger(OrphanedAllocations.class);
 
   /** Who is making something, or works on the guest, goes first. */
@@ -36,25 +51,25 @@ public record OrphanedAllocations(Workplace at, Cluster cluster, RecoveryListene
   /** Looks once; without quorum, or while a storage is away, remains have to wait. */
   public void look() throws InterruptedException {
     try {
-      Map<String, Making> all = at.makings().all();
+      Map<String, Making> all = allocations.all();
       if (!all.isEmpty() && cluster.quorate()) {
         for (Map.Entry<String, Making> one : all.entrySet()) {
           alone(one.getKey(), one.getValue().vmid());
         }
       }
-      new Reassignment(at).endLeftOver(cluster, findings);
+      reassignment.endLeftOver(cluster, findings);
     } catch (IOException | InvalidInput unreadable) {
       log.warn("unfinished disks cannot be looked for: {}", unreadable.getMessage());
     }
   }
 
   private void alone(String name, VmId vmid) throws InterruptedException {
-    try (GuestLocks.Held made = at.makers().take(vmid, NO_WAIT);
-        GuestLocks.Held held = made == null ? null : at.locks().take(vmid, NO_WAIT)) {
-      Optional<Making> left = held == null ? Optional.empty() : at.makings().read(name);
+    try (GuestLocks.Held made = allocationLocks.take(vmid, NO_WAIT);
+        GuestLocks.Held held = made == null ? null : locks.take(vmid, NO_WAIT)) {
+      Optional<Making> left = held == null ? Optional.empty() : allocations.read(name);
       if (left.isPresent()) { // else it was finished meanwhile
         undo(left.get());
-        at.makings().remove(name);
+        allocations.remove(name);
       }
     } catch (IOException | InvalidInput later) {
       log.warn("VM {} is unfinished, and not removed yet: {}", vmid, later.getMessage());
@@ -63,40 +78,35 @@ public record OrphanedAllocations(Workplace at, Cluster cluster, RecoveryListene
 
   private void undo(Making making) throws IOException, InterruptedException {
     VmId vmid = making.vmid();
-    NodeName owner = at.store().everywhere().get(vmid);
-    if (owner != null && !owner.equals(at.settings().node())) {
+    NodeName owner = store.everywhere().get(vmid);
+    if (owner != null && !owner.equals(settings.node())) {
       log.warn("VM {} is on {} now: 'qm disk rescan' there finds unfinished disks", vmid, owner);
       return;
     }
-    Optional<VmConfig> empty =
-        at.store().read(vmid).filter(config -> making.whole() && isEmpty(config));
+    Optional<VmConfig> empty = store.read(vmid).filter(config -> making.whole() && isEmpty(config));
     if (empty.isPresent()) { // what cannot be changed cannot be removed: better known before
-      at.store().write(vmid, empty.get());
+      store.write(vmid, empty.get());
     }
-    if (at.process(vmid).isPresent()) { // a copy may go on to a disk that is to go
-      DiskMove.endLeftOver(at, vmid, what -> findings.found(vmid, what));
+    if (processes.find(vmid).isPresent()) { // a copy may go on to a disk that is to go
+      diskMoveFactory.endLeftOver(vmid, what -> findings.found(vmid, what));
     }
     List<VolumeId> freed = new ArrayList<>();
-    VolumeUsage usage = at.storages().usage();
+    VolumeUsage usage = storages.usage();
     for (VolumeId disk : making.disks()) {
       if (usage.of(disk).isEmpty() && !isOnOtherContent(disk)) {
-        at.storages().free(disk);
+        storages.free(disk);
         freed.add(disk);
       }
     }
     if (empty.isPresent()) {
-      at.store().delete(vmid);
+      store.delete(vmid);
     }
     tell(making, empty.isPresent(), freed);
   }
 
   /** Such a volume is never freed, so trying again would not help. */
   private boolean isOnOtherContent(VolumeId disk) throws IOException {
-    return at.storages()
-        .config()
-        .storage(disk.storage())
-        .filter(one -> !one.holdsImages())
-        .isPresent();
+    return storages.config().storage(disk.storage()).filter(one -> !one.holdsImages()).isPresent();
   }
 
   private static boolean isEmpty(VmConfig config) {

@@ -2,31 +2,48 @@ package org.quorate.guest.recovery;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.blocks.PointInTimeView;
+import org.quorate.guest.cleanup.ExitWatcher;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.migration.live.LiveMigration;
-import org.quorate.guest.migration.live.MigrationSource;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.replication.files.SourceTokens;
+import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.replication.source.Replication;
-import org.quorate.guest.runtime.ExitWatcher;
 import org.quorate.guest.runtime.GuestFreeze;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a daemon that begins does with the guests that it finds. */
 public record Reattach(
-    Workplace at,
+    GuestSettings settings,
+    ConfigStore store,
+    Storages storages,
+    LocalReplicas replicas,
+    GuestLocker locker,
+    QemuProcesses processes,
+    RuntimeCleanup cleanup,
+    Marks marks,
+    GuestFreeze guestFreeze,
+    DiskSnapshots diskSnapshots,
+    DiskMove.Factory diskMoveFactory,
     ExitWatcher endings,
     LiveMigration migrations,
     Backups backups,
@@ -38,29 +55,29 @@ public record Reattach(
   /** Looks after those that run, and tidies up after those that ended. */
   public void run() throws IOException, InterruptedException {
     Thread.ofPlatform().daemon().name("uploads").start(this::sweep); // a storage may hang
-    new GuestFreeze(at).recover();
+    guestFreeze.recover();
     makings.look();
-    for (VmId vmid : at.store().local()) {
-      if (at.marks().has(vmid)) {
+    for (VmId vmid : store.local()) {
+      if (marks.has(vmid)) {
         findings.found(vmid, "its migration goes on");
         continue;
       }
-      try (GuestLocks.Held held = at.lock(vmid)) {
-        Optional<QemuProcess> process = at.process(vmid);
+      try (GuestLocks.Held held = locker.lock(vmid)) {
+        Optional<QemuProcess> process = processes.find(vmid);
         if (process.isPresent()) {
           log.info("VM {} runs as pid {}", vmid, process.get().pid());
           findings.found(vmid, "it runs");
           endMoves(vmid);
           endings.expect(vmid, process.get());
         } else {
-          at.tidy(vmid);
+          cleanup.afterExit(vmid);
           findings.found(vmid, "it does not run");
         }
         removeSourceTokens(vmid);
       } catch (Refused busy) {
         log.warn("{}", busy.getMessage());
       }
-      at.store()
+      store
           .read(vmid)
           .filter(config -> !begun.find(vmid, config))
           .flatMap(config -> config.get("lock"))
@@ -75,15 +92,15 @@ public record Reattach(
           releaseStorages();
         });
     backups.letGo();
-    at.replicas().restart();
+    replicas.restart();
   }
 
   private void removeSourceTokens(VmId vmid) {
     try {
-      Optional<VmConfig> config = at.store().read(vmid);
-      if (config.isPresent() && at.store().catalogs().read(vmid).isPresent()) {
+      Optional<VmConfig> config = store.read(vmid);
+      if (config.isPresent() && store.catalogs().read(vmid).isPresent()) {
         SourceTokens.removeLeftOver(
-            at.storages(), at.settings().node(), GuestDisks.owned(vmid, config.get()));
+            storages, settings.node(), GuestDisks.owned(vmid, config.get()));
       }
     } catch (IOException | InvalidInput later) {
       log.warn("VM {}: replication tokens stay until the next sync: {}", vmid, later.getMessage());
@@ -92,7 +109,7 @@ public record Reattach(
 
   private void sweep() {
     try {
-      at.storages().sweep();
+      storages.sweep();
     } catch (IOException later) {
       log.warn("uploads that broke off stay until the next one: {}", later.getMessage());
     }
@@ -101,7 +118,7 @@ public record Reattach(
   private void releaseStorages() {
     try {
       if (makings.cluster().quorate()) {
-        at.storages().release();
+        storages.release();
       }
     } catch (IOException later) {
       log.warn("storages that were removed stay mounted: {}", later.getMessage());
@@ -111,8 +128,8 @@ public record Reattach(
   /** What becomes of a guest that an operation has locked. */
   private static String afterwards(VmId vmid, String lock) {
     return switch (lock) {
-      case MigrationSource.LOCK -> "its migration is over, and it is unlocked";
-      case Backups.LOCK -> "its backup is given up, and it is unlocked";
+      case ConfigLock.MIGRATE -> "its migration is over, and it is unlocked";
+      case ConfigLock.BACKUP -> "its backup is given up, and it is unlocked";
       case "suspended" -> "it sleeps; 'qm resume " + vmid + "' wakes it";
       default ->
           "it is still locked ("
@@ -127,15 +144,15 @@ public record Reattach(
 
   private void endMoves(VmId vmid) throws InterruptedException {
     try {
-      at.blocks(vmid).endStill();
-      if (PointInTimeView.isPresent(at.blocks(vmid))) {
-        new GuestFreeze(at).recoverUnmarked(vmid, at.config(vmid));
+      processes.blocks(vmid).endStill();
+      if (PointInTimeView.isPresent(processes.blocks(vmid))) {
+        guestFreeze.recoverUnmarked(vmid, store.require(vmid));
       }
-      DiskMove.endLeftOver(at, vmid, what -> findings.found(vmid, what));
-      if (at.config(vmid).get("lock").isEmpty()) { // else it is a backup that has them open
-        Replication.endLeftOver(at, vmid);
+      diskMoveFactory.endLeftOver(vmid, what -> findings.found(vmid, what));
+      if (store.require(vmid).get("lock").isEmpty()) { // else it is a backup that has them open
+        Replication.endLeftOver(processes, vmid);
       }
-      new DiskSnapshots(at).endLeftOver(vmid);
+      diskSnapshots.endLeftOver(vmid);
     } catch (IOException | InvalidInput silent) {
       log.warn("VM {}: a disk may still be on its way: {}", vmid, silent.getMessage());
       findings.found(vmid, "a disk may still be on its way: " + silent.getMessage());

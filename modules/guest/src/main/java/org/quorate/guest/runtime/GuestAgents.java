@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.agent.GuestAgent;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
 
@@ -14,10 +15,12 @@ public final class GuestAgents {
   /** Beside the time that the agent has: QEMU answers at once, or hangs. */
   private static final Duration AGENT_LOOK = Duration.ofSeconds(1);
 
-  private final Workplace at;
+  private final RunFiles runFiles;
+  private final QemuProcesses processes;
 
-  public GuestAgents(Workplace at) {
-    this.at = at;
+  public GuestAgents(RunFiles runFiles, QemuProcesses processes) {
+    this.runFiles = runFiles;
+    this.processes = processes;
   }
 
   /**
@@ -27,11 +30,11 @@ public final class GuestAgents {
    * @throws IOException when it gives none within the limit
    */
   public void ping(VmId vmid, Duration limit) throws IOException, InterruptedException {
-    at.requireRunning(vmid);
+    processes.requireRunning(vmid);
     if (isTaken(vmid)) {
       throw new AgentChannel.Busy();
     }
-    GuestAgent.ping(Path.of(at.files().agent(vmid)), limit);
+    GuestAgent.ping(Path.of(runFiles.agent(vmid)), limit);
   }
 
   /**
@@ -44,16 +47,16 @@ public final class GuestAgents {
    */
   public Object ask(VmId vmid, String command, Map<String, ?> arguments, Duration limit)
       throws IOException, InterruptedException {
-    at.requireRunning(vmid);
+    processes.requireRunning(vmid);
     if (isTaken(vmid)) {
       throw new AgentChannel.Busy();
     }
-    return GuestAgent.ask(Path.of(at.files().agent(vmid)), command, arguments, limit);
+    return GuestAgent.ask(Path.of(runFiles.agent(vmid)), command, arguments, limit);
   }
 
   /** A QEMU that does not tell is asked by way of its agent: then that is silent as well. */
   private boolean isTaken(VmId vmid) throws InterruptedException {
-    try (QmpClient qmp = QmpClient.connect(Path.of(at.files().qmp(vmid)), AGENT_LOOK)) {
+    try (QmpClient qmp = QmpClient.connect(Path.of(runFiles.qmp(vmid)), AGENT_LOOK)) {
       return AgentChannel.isTaken(qmp, AGENT_LOOK);
     } catch (IOException silent) {
       return false;

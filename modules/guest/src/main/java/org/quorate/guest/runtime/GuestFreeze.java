@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -40,20 +42,26 @@ public final class GuestFreeze {
         new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(2));
   }
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final RunFiles runFiles;
+  private final QemuProcesses processes;
   private final Timeouts timeouts;
 
   /** Keeps a retried thaw from ending the freeze of a later operation. */
   private final GuestLocks locks;
 
-  public GuestFreeze(Workplace at) {
-    this(at, Timeouts.DEFAULT);
+  public GuestFreeze(GuestSettings settings, RunFiles runFiles, QemuProcesses processes) {
+    this(settings, runFiles, processes, Timeouts.DEFAULT);
   }
 
-  public GuestFreeze(Workplace at, Timeouts timeouts) {
-    this.at = at;
+  public GuestFreeze(
+      GuestSettings settings, RunFiles runFiles, QemuProcesses processes, Timeouts timeouts) {
+    this.settings = settings;
+    this.runFiles = runFiles;
+    this.processes = processes;
+
     this.timeouts = timeouts;
-    this.locks = new GuestLocks(at.settings().locks().resolve("freezes"));
+    this.locks = new GuestLocks(settings.locks().resolve("freezes"));
   }
 
   /** Whether the guest has an agent and none of the option's three spellings disables freezing. */
@@ -77,7 +85,7 @@ public final class GuestFreeze {
    */
   public void during(VmId vmid, VmConfig config, Progress progress, Whole.Action work)
       throws IOException, InterruptedException {
-    if (!isEnabled(config) || at.process(vmid).isEmpty()) {
+    if (!isEnabled(config) || processes.find(vmid).isEmpty()) {
       work.run();
       return;
     }
@@ -148,7 +156,7 @@ public final class GuestFreeze {
 
   /** Returns when no freeze of ours can be in effect. Call with the freeze lock held. */
   private void thaw(VmId vmid) throws IOException {
-    if (Files.exists(marker(vmid)) && at.process(vmid).isPresent()) {
+    if (Files.exists(marker(vmid)) && processes.find(vmid).isPresent()) {
       try {
         var count = ask(vmid, "guest-fsfreeze-thaw", timeouts.command());
       } catch (GuestAgent.Refusal refused) {
@@ -185,7 +193,7 @@ public final class GuestFreeze {
 
   /** Thaws the guests that a previous daemon left frozen. Needs no quorum and does not wait. */
   public void recover() throws IOException {
-    for (VmId vmid : at.started()) {
+    for (VmId vmid : processes.started()) {
       if (Files.exists(marker(vmid))) {
         thawInBackground(vmid);
       }
@@ -194,7 +202,7 @@ public final class GuestFreeze {
 
   /** Thaws a guest whose copy was interrupted under a release that wrote no marker. */
   public void recoverUnmarked(VmId vmid, VmConfig config) throws IOException {
-    if (isEnabled(config) && at.process(vmid).isPresent() && !Files.exists(marker(vmid))) {
+    if (isEnabled(config) && processes.find(vmid).isPresent() && !Files.exists(marker(vmid))) {
       mark(vmid);
       thawInBackground(vmid);
     }
@@ -234,14 +242,14 @@ public final class GuestFreeze {
 
   /** Waits for another client of the agent's channel, such as an HA probe, within the timeout. */
   private Object ask(VmId vmid, String command, Duration timeout) throws IOException {
-    return GuestAgent.ask(Path.of(at.files().agent(vmid)), command, Map.of(), timeout);
+    return GuestAgent.ask(Path.of(runFiles.agent(vmid)), command, Map.of(), timeout);
   }
 
   private void mark(VmId vmid) throws IOException {
-    DurableFile.write(at.settings().run(), String.valueOf(marker(vmid).getFileName()), "");
+    DurableFile.write(settings.run(), String.valueOf(marker(vmid).getFileName()), "");
   }
 
   private Path marker(VmId vmid) {
-    return Path.of(at.files().frozen(vmid));
+    return Path.of(runFiles.frozen(vmid));
   }
 }

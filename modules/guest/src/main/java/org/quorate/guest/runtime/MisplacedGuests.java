@@ -6,7 +6,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.Ownership;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -15,24 +17,30 @@ import org.quorate.model.VmId;
  * moved the file by hand, for example while this node was cut off. The other node may run them too.
  */
 public final class MisplacedGuests {
-  private final Workplace at;
+  private final ConfigStore store;
+  private final QemuProcesses processes;
+  private final Marks marks;
   private final Ownership ownership;
 
-  public MisplacedGuests(Workplace at, Ownership ownership) {
-    this.at = at;
+  public MisplacedGuests(
+      ConfigStore store, QemuProcesses processes, Marks marks, Ownership ownership) {
+    this.store = store;
+    this.processes = processes;
+    this.marks = marks;
+
     this.ownership = ownership;
   }
 
   /** Each with the node that has its configuration; empty where none has. */
   public SortedMap<VmId, Optional<NodeName>> find() throws IOException {
     SortedMap<VmId, Optional<NodeName>> found = new TreeMap<>();
-    SortedSet<VmId> started = new TreeSet<>(at.started());
+    SortedSet<VmId> started = new TreeSet<>(processes.started());
     if (!started.isEmpty()) {
-      started.removeAll(at.store().local());
+      started.removeAll(store.local());
     }
     for (VmId vmid : started) {
       if (runsWithoutFile(vmid) && isElsewhere(vmid)) {
-        found.put(vmid, Optional.ofNullable(at.store().everywhere().get(vmid)));
+        found.put(vmid, Optional.ofNullable(store.everywhere().get(vmid)));
       }
     }
     return found;
@@ -40,7 +48,7 @@ public final class MisplacedGuests {
 
   /** Whether it runs here and no configuration says so; one that is moving has its reasons. */
   public boolean runsWithoutFile(VmId vmid) throws IOException {
-    return at.store().read(vmid).isEmpty() && !at.marks().has(vmid) && at.process(vmid).isPresent();
+    return store.read(vmid).isEmpty() && !marks.has(vmid) && processes.find(vmid).isPresent();
   }
 
   /**
@@ -48,8 +56,6 @@ public final class MisplacedGuests {
    * at all, hence the look after the reading.
    */
   public boolean isElsewhere(VmId vmid) throws IOException {
-    return at.store().read(vmid).isEmpty()
-        && ownership.isPresent()
-        && at.store().read(vmid).isEmpty();
+    return store.read(vmid).isEmpty() && ownership.isPresent() && store.read(vmid).isEmpty();
   }
 }

@@ -2,10 +2,14 @@ package org.quorate.guest.runtime;
 
 import java.io.IOException;
 import java.util.Map;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.network.Taps;
 import org.quorate.guest.network.Topology;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -19,7 +23,11 @@ public final class NicReconnect {
   /** Without guests only unused VLAN bridges need care, which can wait for this many polls. */
   private static final int IDLE_POLLS = 30;
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final RunFiles runFiles;
+  private final GuestLocks locks;
+  private final Taps taps;
+  private final QemuProcesses processes;
 
   /** The polls since the last one that read the interfaces; guarded by this object. */
   private int skipped;
@@ -30,8 +38,13 @@ public final class NicReconnect {
   /** Set when the last {@link #repair} had to leave a card for later; guarded by this object. */
   private boolean unfinished;
 
-  public NicReconnect(Workplace at) {
-    this.at = at;
+  public NicReconnect(
+      ConfigStore store, RunFiles runFiles, GuestLocks locks, Taps taps, QemuProcesses processes) {
+    this.store = store;
+    this.runFiles = runFiles;
+    this.locks = locks;
+    this.taps = taps;
+    this.processes = processes;
   }
 
   /**
@@ -41,7 +54,7 @@ public final class NicReconnect {
    * @return whether they were read
    */
   public synchronized boolean poll(Progress progress) throws IOException, InterruptedException {
-    if (at.started().isEmpty() && ++skipped < IDLE_POLLS) {
+    if (processes.started().isEmpty() && ++skipped < IDLE_POLLS) {
       last = new Topology(Map.of()); // a guest that starts must not be compared with an old state
       return false;
     }
@@ -57,37 +70,37 @@ public final class NicReconnect {
    * @param progress takes a line for each card that is reconnected, and a warning if that fails
    */
   public synchronized void repair(Progress progress) throws IOException, InterruptedException {
-    Topology now = at.taps().topology();
+    Topology now = taps.topology();
     if (now.equals(last) && !unfinished) {
       return;
     }
     unfinished = true;
     boolean complete = true;
-    for (VmId vmid : QemuProcess.findAll(at.files(), at.started()).keySet()) {
+    for (VmId vmid : QemuProcess.findAll(runFiles, processes.started()).keySet()) {
       try {
-        complete &= at.taps().exclusively(() -> repair(vmid, progress));
+        complete &= taps.exclusively(() -> repair(vmid, progress));
       } catch (IOException | Refused | InvalidInput unreadable) {
         complete = false; // /etc/pve may be restarting
       }
     }
-    at.taps().liftIsolation(now);
-    at.taps().removeObsoleteVlans();
+    taps.liftIsolation(now);
+    taps.removeObsoleteVlans();
     last = now;
     unfinished = !complete;
   }
 
   /** False if a card was left out because it is being changed. */
   private boolean repair(VmId vmid, Progress progress) throws IOException, InterruptedException {
-    VmConfig config = at.configOfAnyNode(vmid);
+    VmConfig config = store.requireOnAnyNode(vmid);
     boolean complete = true;
     for (Net card : Net.in(config.values())) {
       String key = "net" + card.index();
-      if (config.pending().concerns(key) && at.locks().holder(vmid).isPresent()) {
+      if (config.pending().concerns(key) && locks.holder(vmid).isPresent()) {
         complete = false;
       } else if (card.bridge().isPresent()) {
         String name = "VM " + vmid + ": " + key;
         try {
-          if (at.taps().repair(vmid, card, last)) {
+          if (taps.repair(vmid, card, last)) {
             progress.line(name + " is connected to bridge '" + card.bridge().get() + "' again");
           }
         } catch (IOException | InvalidInput failed) {

@@ -1,6 +1,6 @@
 /**
  * The QEMU processes of this node: finding and reaching them, their guest agents and host
- * resources, and cleaning up after they exit.
+ * resources.
  */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.runtime;

@@ -10,18 +10,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.disk.DiskMove;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Whole;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Kind;
 import org.quorate.storage.node.VolumeChains.Operation;
@@ -29,10 +32,17 @@ import tools.jackson.databind.JsonNode;
 
 /** The snapshots of a guest's disks: of all, or of none. */
 public final class DiskSnapshots {
-  private final Workplace at;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final QemuProcesses processes;
+  private final GuestDisks guestDisks;
 
-  public DiskSnapshots(Workplace at) {
-    this.at = at;
+  public DiskSnapshots(
+      ConfigStore store, Storages storages, QemuProcesses processes, GuestDisks guestDisks) {
+    this.store = store;
+    this.storages = storages;
+    this.processes = processes;
+    this.guestDisks = guestDisks;
   }
 
   /**
@@ -71,8 +81,8 @@ public final class DiskSnapshots {
                 + volume
                 + "' is a template's disk, which does not change: clone the template");
       }
-      new VolumeChains(at.storages()).require(Operation.SNAPSHOT, volume);
-      if (at.storages().snapshots(volume).isEmpty()) {
+      new VolumeChains(storages).require(Operation.SNAPSHOT, volume);
+      if (storages.snapshots(volume).isEmpty()) {
         String remedy =
             key.startsWith("tpmstate")
                 ? "remove it first, or move it to thin LVM, ZFS or btrfs"
@@ -82,25 +92,19 @@ public final class DiskSnapshots {
     }
   }
 
-  public VolumeSnapshots of(VolumeId volume) throws IOException {
-    return at.storages()
-        .snapshots(volume)
-        .orElseThrow(() -> new Refused("'" + volume + "' cannot have snapshots"));
-  }
-
   public void take(VmId vmid, SortedMap<String, VolumeId> disks, String name)
       throws IOException, InterruptedException {
-    if (at.process(vmid).isEmpty()) {
+    if (processes.find(vmid).isEmpty()) {
       take(disks.values(), name);
       return;
     }
-    Drive.in(at.config(vmid).values())
+    Drive.in(store.require(vmid).values())
         .forEach(drive -> DiskMove.requireKept(drive, "make a snapshot"));
     List<VolumeId> outside = new ArrayList<>();
     List<Map<String, ?>> inside = new ArrayList<>();
-    Set<String> nodes = at.blocks(vmid).nodes();
+    Set<String> nodes = processes.blocks(vmid).nodes();
     for (Map.Entry<String, VolumeId> disk : disks.entrySet()) {
-      if (of(disk.getValue()).inside()) {
+      if (guestDisks.snapshots(disk.getValue()).inside()) {
         inside.add(
             Map.of(
                 "type",
@@ -116,7 +120,8 @@ public final class DiskSnapshots {
       return;
     }
     // Nothing is written while the guest stands still, and what it wrote is on its disks then.
-    at.blocks(vmid)
+    processes
+        .blocks(vmid)
         .whileStill(
             () -> {
               take(outside, name);
@@ -135,7 +140,7 @@ public final class DiskSnapshots {
   private void inside(VmId vmid, List<Map<String, ?>> actions)
       throws IOException, InterruptedException {
     if (!actions.isEmpty()) {
-      try (QmpClient qmp = at.qmp(vmid)) {
+      try (QmpClient qmp = processes.qmp(vmid)) {
         qmp.execute("transaction", Map.of("actions", actions), Program.NO_LIMIT);
       }
     }
@@ -143,8 +148,8 @@ public final class DiskSnapshots {
 
   /** Lets a guest go on that a daemon left standing still, which ended while it took a snapshot. */
   public void endLeftOver(VmId vmid) throws IOException, InterruptedException {
-    if (at.config(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
-      at.blocks(vmid).execute("cont", Map.of());
+    if (store.require(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
+      processes.blocks(vmid).execute("cont", Map.of());
     }
   }
 
@@ -157,7 +162,7 @@ public final class DiskSnapshots {
         durably(
             volume,
             () -> {
-              of(volume).take(name);
+              guestDisks.snapshots(volume).take(name);
               taken.add(volume);
             });
       }
@@ -172,8 +177,8 @@ public final class DiskSnapshots {
   private void deleteTaken(List<VolumeId> disks, String name)
       throws IOException, InterruptedException {
     for (VolumeId volume : disks) {
-      if (of(volume).has(name)) {
-        of(volume).delete(name);
+      if (guestDisks.snapshots(volume).has(name)) {
+        guestDisks.snapshots(volume).delete(name);
       }
     }
   }
@@ -181,14 +186,14 @@ public final class DiskSnapshots {
   /** Removes the snapshot from each disk that has it. */
   public void delete(VmId vmid, SortedMap<String, VolumeId> disks, String name)
       throws IOException, InterruptedException {
-    Map<VolumeId, String> open = at.process(vmid).isEmpty() ? Map.of() : open(vmid);
+    Map<VolumeId, String> open = processes.find(vmid).isEmpty() ? Map.of() : open(vmid);
     for (VolumeId volume : disks.values()) {
       String key = open.get(volume);
-      if (key != null && of(volume).inside()) {
-        Blocks blocks = at.blocks(vmid);
+      if (key != null && guestDisks.snapshots(volume).inside()) {
+        Blocks blocks = processes.blocks(vmid);
         deleteOpen(vmid, Blocks.own(key, blocks.nodes()), name);
-      } else if (at.storages().find(volume).isPresent() && of(volume).has(name)) {
-        of(volume).delete(name);
+      } else if (storages.find(volume).isPresent() && guestDisks.snapshots(volume).has(name)) {
+        guestDisks.snapshots(volume).delete(name);
       }
     }
   }
@@ -196,7 +201,7 @@ public final class DiskSnapshots {
   /** What the running guest has open, with its option; disks may have moved since a snapshot. */
   private Map<VolumeId, String> open(VmId vmid) throws IOException {
     Map<VolumeId, String> open = new HashMap<>();
-    for (Drive drive : Drive.in(at.config(vmid).values())) {
+    for (Drive drive : Drive.in(store.require(vmid).values())) {
       drive.volume().ifPresent(volume -> open.put(volume, drive.key()));
     }
     return open;
@@ -204,7 +209,7 @@ public final class DiskSnapshots {
 
   private void deleteOpen(VmId vmid, String device, String name)
       throws IOException, InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       for (JsonNode node : qmp.execute("query-named-block-nodes", Program.NO_LIMIT)) {
         boolean ours = node.path("node-name").asString("").equals(device);
         for (JsonNode snapshot : node.path("image").path("snapshots")) {
@@ -224,9 +229,9 @@ public final class DiskSnapshots {
       throws IOException, InterruptedException {
     for (Map.Entry<String, VolumeId> disk : disks.entrySet()) {
       requireUnchained(Operation.ROLL_BACK, disk.getValue(), name);
-      VolumeSnapshots snapshots = of(disk.getValue());
+      VolumeSnapshots snapshots = guestDisks.snapshots(disk.getValue());
       boolean has =
-          (!snapshots.inside() || at.storages().find(disk.getValue()).isPresent())
+          (!snapshots.inside() || storages.find(disk.getValue()).isPresent())
               && snapshots.has(name);
       String what = disk.getKey() + ": '" + disk.getValue() + "' ";
       if (!has) {
@@ -247,32 +252,37 @@ public final class DiskSnapshots {
   /** Refuses a snapshot that is a member of a volume chain; one inside its top file is usable. */
   public void requireUnchained(Operation operation, VolumeId volume, String name)
       throws IOException, InterruptedException {
-    VolumeChains chains = new VolumeChains(at.storages());
-    if (!chains.kind(volume).equals(Optional.of(Kind.FILES)) || !of(volume).has(name)) {
+    VolumeChains chains = new VolumeChains(storages);
+    if (!chains.kind(volume).equals(Optional.of(Kind.FILES))
+        || !guestDisks.snapshots(volume).has(name)) {
       chains.require(operation, volume);
     }
   }
 
   /** Takes a snapshot of one volume that nothing writes to. */
   public void take(VolumeId volume, String name) throws IOException, InterruptedException {
-    durably(volume, () -> of(volume).take(name));
+    durably(volume, () -> guestDisks.snapshots(volume).take(name));
   }
 
   /** Rolls back one volume that nothing uses. */
   void rollback(VolumeId volume, String name) throws IOException, InterruptedException {
-    durably(volume, () -> of(volume).rollback(name));
+    durably(volume, () -> guestDisks.snapshots(volume).rollback(name));
   }
 
   /** Snapshots inside a file are written by qemu-img, whose exit code does not cover its flush. */
   private void durably(VolumeId volume, Whole.Action change)
       throws IOException, InterruptedException {
-    if (!of(volume).inside()) {
+    if (!guestDisks.snapshots(volume).inside()) {
       change.run();
       return;
     }
-    try (DurableWrites writes = DurableWrites.toExisting(at.storages().address(volume))) {
+    try (DurableWrites writes = DurableWrites.toExisting(storages.address(volume))) {
       change.run();
       writes.confirm();
     }
+  }
+
+  public VolumeSnapshots of(VolumeId volume) throws IOException {
+    return guestDisks.snapshots(volume);
   }
 }

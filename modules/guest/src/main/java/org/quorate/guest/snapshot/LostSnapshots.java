@@ -3,6 +3,7 @@ package org.quorate.guest.snapshot;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.replication.LocalDisks;
 
@@ -18,7 +19,7 @@ public final class LostSnapshots {
       SortedMap<String, String> values = new TreeMap<>(config.snapshot(name).orElseThrow());
       String description = config.snapshotDescription(name);
       if (snapshots.contains(name)) {
-        values.put(Snapshots.STATE, LocalDisks.LOST);
+        values.put(ConfigLock.SNAPSHOT_STATE, LocalDisks.LOST);
         description = NOTICE + description;
       }
       if (!snapshots.isEmpty()) { // all are written again, so that they keep their order
@@ -32,7 +33,8 @@ public final class LostSnapshots {
   public static VmConfig without(VmConfig config) {
     VmConfig rest = config;
     for (String name : config.snapshots()) {
-      if (LocalDisks.LOST.equals(config.snapshot(name).orElseThrow().get(Snapshots.STATE))) {
+      if (LocalDisks.LOST.equals(
+          config.snapshot(name).orElseThrow().get(ConfigLock.SNAPSHOT_STATE))) {
         rest = rest.withoutSnapshot(name);
       }
     }

@@ -11,12 +11,15 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.edit.GuestChange;
 import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.reconfigure.GuestChange;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.Protection;
@@ -29,6 +32,7 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.process.Whole;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains.Operation;
 
 /**
@@ -38,11 +42,6 @@ import org.quorate.storage.node.VolumeChains.Operation;
  */
 public final class Snapshots {
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{1,39}");
-
-  /** What is being done with a snapshot: prepare, delete or rollback. */
-  public static final String STATE = "snapstate";
-
-  static final String ROLLBACK = "rollback";
 
   /** The state of a snapshot that stayed on a failed node. */
   public static final String LOST = LocalDisks.LOST;
@@ -57,16 +56,33 @@ public final class Snapshots {
   private static final Pattern OWN =
       Pattern.compile("snaptime|snapstate|parent|vmstate|running.*|lock|unused[0-9]+");
 
-  private final Workplace at;
-  private final GuestStop stop;
-  private final DiskSnapshots disks;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
   private final Hibernation hibernation;
+  private final DiskSnapshots disks;
+  private final NewDisks.Factory newDisksFactory;
+  private final GuestStop stop;
 
-  public Snapshots(Workplace at, GuestStop stop) {
-    this.at = at;
+  public Snapshots(
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      QemuProcesses processes,
+      Hibernation hibernation,
+      DiskSnapshots disks,
+      NewDisks.Factory newDisksFactory,
+      GuestStop stop) {
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+    this.processes = processes;
+    this.hibernation = hibernation;
+    this.disks = disks;
+    this.newDisksFactory = newDisksFactory;
+
     this.stop = stop;
-    this.disks = new DiskSnapshots(at);
-    this.hibernation = new Hibernation(at, stop);
   }
 
   /** Keeps the guest as it is under a name; of one that runs, without its memory. */
@@ -78,7 +94,7 @@ public final class Snapshots {
   /** Whether all disks of the guest can have snapshots. */
   public boolean arePossible(VmId vmid) throws IOException {
     try {
-      disks.requireAble(DiskSnapshots.disks(at.config(vmid).values()));
+      disks.requireAble(DiskSnapshots.disks(store.require(vmid).values()));
       return true;
     } catch (Refused | InvalidInput why) {
       return false;
@@ -99,9 +115,9 @@ public final class Snapshots {
               + Quoted.of(name)
               + "' cannot name a snapshot: use 2 to 40 letters, digits, - and _, a letter first");
     }
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, false);
       if (config.snapshot(name).isPresent()) {
         throw new Refused("VM " + vmid + " has a snapshot '" + name + "' already: delete it first");
       }
@@ -111,19 +127,19 @@ public final class Snapshots {
       config.get(PARENT).ifPresent(parent -> copy.put(PARENT, parent));
       copy.put("snaptime", Long.toString(Instant.now().getEpochSecond()));
       Optional<Hibernation.Room> room =
-          memory && at.process(vmid).isPresent()
+          memory && processes.find(vmid).isPresent()
               ? Optional.of(hibernation.room(vmid, name, config))
               : Optional.empty();
       room.ifPresent(made -> copy.put(MEMORY, made.volume().toString()));
       VmConfig taken = config.with(PARENT, name).withSnapshot(name, copy, description);
-      copy.put(STATE, "prepare");
-      NewDisks fresh = NewDisks.of(at, vmid);
+      copy.put(ConfigLock.SNAPSHOT_STATE, "prepare");
+      NewDisks fresh = newDisksFactory.of(vmid);
       boolean done = false;
       try (fresh) {
         if (room.isPresent()) {
           fresh.add(room.get().volume());
         }
-        at.store().write(vmid, config.with(LOCK, "snapshot").withSnapshot(name, copy, description));
+        store.write(vmid, config.with(LOCK, "snapshot").withSnapshot(name, copy, description));
         if (room.isPresent()) {
           keep(vmid, room.get(), volumes, name, progress);
         } else {
@@ -132,7 +148,7 @@ public final class Snapshots {
         done = true;
       } finally {
         fresh.end(done);
-        at.store().conclude(vmid, done ? taken : config);
+        store.conclude(vmid, done ? taken : config);
       }
       progress.line("snapshot '" + name + "' holds " + volumes.size() + " disks");
     }
@@ -159,10 +175,10 @@ public final class Snapshots {
   /** Changes what is said about a snapshot. */
   public void describe(VmId vmid, String name, String description)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, false);
-      at.store().write(vmid, config.withSnapshot(name, snapshot(vmid, config, name), description));
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, false);
+      store.write(vmid, config.withSnapshot(name, snapshot(vmid, config, name), description));
     }
   }
 
@@ -172,13 +188,13 @@ public final class Snapshots {
    */
   public void rollback(VmId vmid, String name, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
       boolean repeated =
-          unfinishedRollback(config).filter(name::equals).isPresent()
-              && config.get(LOCK).orElse(ROLLBACK).equals(ROLLBACK);
+          ConfigLock.unfinishedRollback(config).filter(name::equals).isPresent()
+              && config.get(LOCK).orElse(ConfigLock.ROLLBACK).equals(ConfigLock.ROLLBACK);
       if (!repeated) {
-        Workplace.requireUnlocked(vmid, config, false);
+        ConfigLock.requireUnlocked(vmid, config, false);
         requireComplete(vmid, config, name);
       }
       goBack(vmid, config, name, progress);
@@ -187,7 +203,7 @@ public final class Snapshots {
 
   /** Refuses a snapshot whose content is not on all disks. */
   public static void requireComplete(VmId vmid, VmConfig config, String name) {
-    String state = snapshot(vmid, config, name).get(STATE);
+    String state = snapshot(vmid, config, name).get(ConfigLock.SNAPSHOT_STATE);
     String remedy = " it with 'qm delsnapshot " + vmid + " " + name + "'";
     if (LOST.equals(state)) {
       throw new Refused(
@@ -201,26 +217,6 @@ public final class Snapshots {
     }
   }
 
-  /** The snapshot to which a rollback began and did not end, with or without the lock. */
-  public static Optional<String> unfinishedRollback(VmConfig config) {
-    return config.snapshots().stream()
-        .filter(name -> ROLLBACK.equals(config.snapshot(name).orElseThrow().get(STATE)))
-        .findFirst();
-  }
-
-  /** Refuses a guest whose disks may be a mix of two states. */
-  public static void requireNoUnfinishedRollback(VmId vmid, VmConfig config) {
-    Optional<String> name = unfinishedRollback(config);
-    if (name.isPresent()) {
-      throw new Refused(unfinished(vmid, name.get()));
-    }
-  }
-
-  private static String unfinished(VmId vmid, String name) {
-    return "VM %s is locked (rollback): the rollback to snapshot '%s' has not ended, and its disks may be a mix of two states. Finish it with 'qm rollback %s %s'"
-        .formatted(vmid, name, vmid, name);
-  }
-
   /**
    * Rolls back, or resumes a rollback that did not end. Call with the guest's lock held. The
    * configuration stays locked for as long as the disks may be a mix of two states.
@@ -232,24 +228,24 @@ public final class Snapshots {
     SortedMap<String, VolumeId> back = DiskSnapshots.disks(values);
     disks.require(back, name);
     for (VolumeId volume : back.values()) {
-      at.storages().requireExclusive("roll back", volume, vmid);
+      storages.requireExclusive("roll back", volume, vmid);
     }
     VmConfig changed = rolledBack(vmid, config, name, values);
-    if (at.process(vmid).isPresent()) {
+    if (processes.find(vmid).isPresent()) {
       stop.stop(vmid, progress);
     }
     DiskRollback rollback =
-        new DiskRollback(disks, back.values(), name, unfinishedRollback(found).isPresent());
+        new DiskRollback(
+            disks, back.values(), name, ConfigLock.unfinishedRollback(found).isPresent());
     rollback.prepare();
     SortedMap<String, String> begun = new TreeMap<>(values);
-    begun.put(STATE, ROLLBACK);
-    at.store()
-        .write(
-            vmid,
-            config
-                .with(LOCK, ROLLBACK)
-                .withSnapshot(name, begun, config.snapshotDescription(name)));
-    NewDisks fresh = NewDisks.of(at, vmid);
+    begun.put(ConfigLock.SNAPSHOT_STATE, ConfigLock.ROLLBACK);
+    store.write(
+        vmid,
+        config
+            .with(LOCK, ConfigLock.ROLLBACK)
+            .withSnapshot(name, begun, config.snapshotDescription(name)));
+    NewDisks fresh = newDisksFactory.of(vmid);
     boolean done = false;
     try (fresh) {
       String memory = values.get(MEMORY);
@@ -261,11 +257,12 @@ public final class Snapshots {
       done = true;
     } catch (IOException failed) {
       throw rollback.isMixed()
-          ? new IOException(failed.getMessage() + "; " + unfinished(vmid, name), failed)
+          ? new IOException(
+              failed.getMessage() + "; " + ConfigLock.rollbackMessage(vmid, name), failed)
           : failed;
     } finally {
       if (!rollback.isMixed()) {
-        at.store().conclude(vmid, done ? changed : config);
+        store.conclude(vmid, done ? changed : config);
       }
       fresh.end(done);
     }
@@ -275,7 +272,7 @@ public final class Snapshots {
   /** The configuration without a note of what is being done with a snapshot. */
   private static VmConfig whole(VmConfig config, String name) {
     SortedMap<String, String> values = new TreeMap<>(config.snapshot(name).orElseThrow());
-    values.remove(STATE);
+    values.remove(ConfigLock.SNAPSHOT_STATE);
     return config.withSnapshot(name, values, config.snapshotDescription(name));
   }
 
@@ -307,22 +304,22 @@ public final class Snapshots {
    */
   public void delete(VmId vmid, String name, boolean force, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
       boolean abandons =
           force
               && config.get(LOCK).isEmpty()
-              && unfinishedRollback(config).filter(name::equals).isPresent();
+              && ConfigLock.unfinishedRollback(config).filter(name::equals).isPresent();
       if (abandons) {
         progress.warn(
             "the rollback is abandoned, and the disks may be a mix of two states; their snapshot '"
                 + DiskRollback.SAFETY
                 + "' stays until the next rollback");
       } else {
-        Workplace.requireUnlocked(vmid, config, false);
+        ConfigLock.requireUnlocked(vmid, config, false);
       }
       SortedMap<String, String> values = snapshot(vmid, config, name);
-      boolean forced = force || LOST.equals(values.get(STATE));
+      boolean forced = force || LOST.equals(values.get(ConfigLock.SNAPSHOT_STATE));
       if (!forced) {
         for (VolumeId volume : DiskSnapshots.disks(values).values()) {
           disks.requireUnchained(Operation.DELETE_SNAPSHOT, volume, name);
@@ -340,17 +337,17 @@ public final class Snapshots {
     TreeSet<VolumeId> memory = new TreeSet<>();
     Optional.ofNullable(values.get(MEMORY)).map(VolumeId::parse).ifPresent(memory::add);
     VmConfig without = without(vmid, config, name, values.get(PARENT), memory);
-    values.put(STATE, "delete");
+    values.put(ConfigLock.SNAPSHOT_STATE, "delete");
     VmConfig begun = config.withSnapshot(name, values, config.snapshotDescription(name));
-    at.store().write(vmid, begun.with(LOCK, "snapshot-delete"));
+    store.write(vmid, begun.with(LOCK, "snapshot-delete"));
     boolean done = false;
-    try (NewDisks gone = NewDisks.of(at, vmid)) {
+    try (NewDisks gone = newDisksFactory.of(vmid)) {
       gone.replace(memory);
       try {
         delete(vmid, of, name, force, progress);
         done = true;
       } finally {
-        at.store().conclude(vmid, done ? without : begun);
+        store.conclude(vmid, done ? without : begun);
       }
       gone.keepAndFree(progress);
     }

@@ -18,8 +18,6 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.GuestStatus;
-import org.quorate.guest.LocalLocks;
-import org.quorate.guest.Ownership;
 import org.quorate.guest.Quorum;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.backup.Backups;
@@ -28,40 +26,28 @@ import org.quorate.guest.clone.Clones;
 import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Disks;
-import org.quorate.guest.edit.GuestChange;
-import org.quorate.guest.edit.GuestCreation;
-import org.quorate.guest.edit.GuestEdit;
 import org.quorate.guest.importing.DiskImport;
 import org.quorate.guest.launch.CommandPreview;
 import org.quorate.guest.lifecycle.GuardedStart;
 import org.quorate.guest.lifecycle.GuestRemoval;
-import org.quorate.guest.lifecycle.GuestStart;
-import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.check.MigrationPreconditions;
-import org.quorate.guest.migration.disks.VolumeLookup;
 import org.quorate.guest.migration.live.LiveMigration;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.FoundVolume;
-import org.quorate.guest.migration.offline.OfflineMigration;
 import org.quorate.guest.monitor.MachineControl;
 import org.quorate.guest.monitor.PauseTracker;
-import org.quorate.guest.monitor.StatusReader;
 import org.quorate.guest.ovf.OvfImport;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.recovery.InterruptedChanges;
 import org.quorate.guest.recovery.OrphanedAllocations;
 import org.quorate.guest.recovery.Reattach;
-import org.quorate.guest.replication.source.ReplicaCleanup;
 import org.quorate.guest.replication.source.Replication;
-import org.quorate.guest.runtime.ExitWatcher;
 import org.quorate.guest.runtime.GuestAgents;
-import org.quorate.guest.runtime.MisplacedGuests;
 import org.quorate.guest.runtime.NicReconnect;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.volume.CopyLimit;
 import org.quorate.model.InvalidInput;
@@ -84,31 +70,7 @@ import org.quorate.storage.node.Storages;
  * that failed leaves no QEMU behind, a failed stop names what is left.
  */
 public final class Guests {
-  private final Workplace at;
-  private final Cluster cluster;
-
-  private final GuestCreation creation;
-  private final GuestChange change;
-  private final GuestStart start;
-  private final GuestStop stop;
-  private final ExitWatcher endings;
-  private final StatusReader watch;
-  private final PauseTracker standstills;
-  private final NicReconnect cables;
-  private final GuestAgents agents;
-  private final MachineControl machines;
-  private final Disks disks;
-  private final Snapshots snapshots;
-  private final Clones clones;
-  private final Backups backups;
-  private final Restores restores;
-  private final Replication replication;
-  private final MigrationPreconditions conditions;
-  private final LiveMigration migrations;
-  private final Ownership ownership;
-  private final MisplacedGuests misplaced;
-  private final GuardedStart beginning;
-  private final StartCheck startCheck;
+  private final GuestWiring wiring;
 
   /** Guests of a node from which none moves while it runs. */
   public Guests(GuestSettings settings, Storages storages) {
@@ -123,35 +85,11 @@ public final class Guests {
    * @param quorum asked at each start
    */
   public Guests(GuestSettings settings, Storages storages, Cluster cluster, Quorum quorum) {
-    this(Workplace.of(settings, storages), cluster, quorum);
+    this(new GuestWiring(settings, storages, cluster, quorum));
   }
 
-  public Guests(Workplace at, Cluster cluster, Quorum quorum) {
-    this.at = at;
-    this.cluster = cluster;
-    GuestEdit edit = new GuestEdit(at);
-    creation = new GuestCreation(at, edit);
-    start = new GuestStart(at, edit, new LocalLocks(Path.of("/proc/locks")));
-    change = new GuestChange(at, edit, start.launches());
-    stop = new GuestStop(at);
-    endings = new ExitWatcher(at);
-    ownership = new Ownership(quorum);
-    standstills = new PauseTracker(at, ownership);
-    cables = new NicReconnect(at);
-    watch = new StatusReader(at, standstills);
-    agents = new GuestAgents(at);
-    machines = new MachineControl(at, standstills);
-    disks = new Disks(at);
-    snapshots = new Snapshots(at, stop);
-    clones = new Clones(at);
-    backups = new Backups(at);
-    restores = new Restores(at);
-    replication = new Replication(at, cluster);
-    conditions = new MigrationPreconditions(at, cluster);
-    migrations = new LiveMigration(at, start, stop, cluster, conditions, endings::expect);
-    misplaced = new MisplacedGuests(at, ownership);
-    beginning = new GuardedStart(at, start, ownership, misplaced, endings);
-    startCheck = new StartCheck(at, start.launches());
+  public Guests(GuestWiring wiring) {
+    this.wiring = wiring;
   }
 
   /**
@@ -161,12 +99,39 @@ public final class Guests {
   public void adopt(RecoveryListener findings) throws IOException, InterruptedException {
     Thread.ofVirtual().name("host").start(this::knowHost);
     new Reattach(
-            at,
-            endings,
-            migrations,
-            backups,
-            new OrphanedAllocations(at, cluster, findings),
-            new InterruptedChanges(at, cluster, snapshots, clones, findings),
+            wiring.settings,
+            wiring.store,
+            wiring.storages,
+            wiring.replicas,
+            wiring.locker,
+            wiring.processes,
+            wiring.cleanup,
+            wiring.marks,
+            wiring.guestFreeze,
+            wiring.diskSnapshots,
+            wiring.diskMoveFactory,
+            wiring.exitWatcher,
+            wiring.liveMigration,
+            wiring.backups,
+            new OrphanedAllocations(
+                wiring.settings,
+                wiring.store,
+                wiring.storages,
+                wiring.locks,
+                wiring.processes,
+                wiring.allocationLocks,
+                wiring.allocations,
+                wiring.reassignment,
+                wiring.diskMoveFactory,
+                wiring.cluster,
+                findings),
+            new InterruptedChanges(
+                wiring.store,
+                wiring.locks,
+                wiring.cluster,
+                wiring.snapshots,
+                wiring.clones,
+                findings),
             findings)
         .run();
   }
@@ -174,7 +139,7 @@ public final class Guests {
   /** Asking QEMU and the first command line take half a second, which no guest should wait for. */
   private void knowHost() {
     try {
-      start.launches().rehearse();
+      wiring.launchPlanner.rehearse();
     } catch (IOException later) {
       // Whoever needs it asks again, and hears why.
     } catch (InterruptedException ending) {
@@ -193,60 +158,61 @@ public final class Guests {
       throws IOException {
     List<StorageDefinition> known = new ArrayList<>();
     for (StorageId storage : storages) {
-      at.storages().config().storage(storage).ifPresent(known::add);
+      wiring.storages.config().storage(storage).ifPresent(known::add);
     }
     return CopyLimit.of(work, known, datacenter);
   }
 
   /** This node's guests without asking QEMU; ordered by id. */
   public List<GuestStatus> list() throws IOException, InterruptedException {
-    return watch.all();
+    return wiring.statusReader.all();
   }
 
   /** Makes the directory of this node's configurations; one that is there is fine. */
   public void makeDirectory() throws IOException {
-    at.store().makeDirectory();
+    wiring.store.makeDirectory();
   }
 
   /** The guests whose configuration is this node's. */
   public SortedSet<VmId> local() throws IOException {
-    return at.store().local();
+    return wiring.store.local();
   }
 
   /** The guests that run on this node, whatever their configuration says. */
   public SortedSet<VmId> runningHere() throws IOException {
-    SortedSet<VmId> known = new TreeSet<>(at.started());
-    known.addAll(at.store().local());
-    SortedSet<VmId> running = new TreeSet<>(QemuProcess.findAll(at.files(), known).keySet());
-    running.removeAll(at.marks().allIncoming().keySet());
+    SortedSet<VmId> known = new TreeSet<>(wiring.processes.started());
+    known.addAll(wiring.store.local());
+    SortedSet<VmId> running = new TreeSet<>(QemuProcess.findAll(wiring.runFiles, known).keySet());
+    running.removeAll(wiring.marks.allIncoming().keySet());
     return running;
   }
 
   /** Every guest of the cluster and its node. */
   public SortedMap<VmId, NodeName> everywhere() throws IOException {
-    return at.store().everywhere();
+    return wiring.store.everywhere();
   }
 
   /** How the guest is doing, QEMU's own word included. */
   public GuestStatus status(VmId vmid) throws IOException, InterruptedException {
-    return watch.status(vmid, at.config(vmid), true);
+    return wiring.statusReader.status(vmid, wiring.store.require(vmid), true);
   }
 
   /** The guest's configuration file. */
   public VmConfig config(VmId vmid) throws IOException {
-    return at.config(vmid);
+    return wiring.store.require(vmid);
   }
 
   /** As {@link Storages#reachableVolumes}. */
   public List<VolumeId> reachableDisks(VmId vmid) throws IOException {
-    return at.storages().reachableVolumes(vmid);
+    return wiring.storages.reachableVolumes(vmid);
   }
 
   /** The configurations of the guests of all nodes. */
   public Map<VmId, VmConfig> configsEverywhere() throws IOException {
     Map<VmId, VmConfig> all = new TreeMap<>();
     for (Map.Entry<VmId, NodeName> guest : everywhere().entrySet()) {
-      at.store()
+      wiring
+          .store
           .read(guest.getValue(), guest.getKey())
           .ifPresent(one -> all.put(guest.getKey(), one));
     }
@@ -260,13 +226,13 @@ public final class Guests {
    * @throws Refused when the id is taken
    */
   public void checkCreate(VmId vmid, Map<String, String> options) throws IOException {
-    creation.check(vmid, options);
+    wiring.guestCreation.check(vmid, options);
   }
 
   /** Makes a guest: takes the id, allocates its disks, then writes its configuration. */
   public void create(VmId vmid, Map<String, String> options, Progress progress)
       throws IOException, InterruptedException {
-    creation.create(vmid, options, progress);
+    wiring.guestCreation.create(vmid, options, progress);
   }
 
   /**
@@ -275,8 +241,8 @@ public final class Guests {
    */
   public void set(VmId vmid, ConfigChange wanted, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      change.apply(vmid, wanted, progress);
+    try (GuestLocks.Held held = wiring.locker.lock(vmid)) {
+      wiring.guestChange.apply(vmid, wanted, progress);
     }
   }
 
@@ -284,17 +250,17 @@ public final class Guests {
    * Refuses what {@link #start} would refuse because this node is cut off, without doing anything.
    */
   public void requireQuorum(VmId vmid) {
-    ownership.requireQuorum(GuardedStart.notStarted(vmid));
+    wiring.ownership.requireQuorum(GuardedStart.notStarted(vmid));
   }
 
   /** As {@link #requireQuorum(VmId)}, for all guests. */
   public void requireQuorum() {
-    ownership.requireQuorum("guests are not started");
+    wiring.ownership.requireQuorum("guests are not started");
   }
 
   /** Whether this node may start guests now. */
   public boolean isQuorate() {
-    return ownership.isPresent();
+    return wiring.ownership.isPresent();
   }
 
   /**
@@ -303,7 +269,7 @@ public final class Guests {
    * @param told why it waits
    */
   public void awaitQuorum(Consumer<String> told) throws InterruptedException {
-    ownership.await(told);
+    wiring.ownership.await(told);
   }
 
   /**
@@ -330,7 +296,8 @@ public final class Guests {
   public void start(
       VmId vmid, boolean ignoreLock, boolean recovered, boolean patient, Progress progress)
       throws IOException, InterruptedException {
-    beginning.start(vmid, ignoreLock, recovered, patient, StartOverrides.NOTHING, progress);
+    wiring.guardedStart.start(
+        vmid, ignoreLock, recovered, patient, StartOverrides.NOTHING, progress);
   }
 
   /**
@@ -340,23 +307,23 @@ public final class Guests {
    */
   public boolean startQueued(VmId vmid, Progress progress)
       throws IOException, InterruptedException {
-    return beginning.startQueued(vmid, progress);
+    return wiring.guardedStart.startQueued(vmid, progress);
   }
 
   /** The guests that wait for their start after the host's boot. */
   public BootQueue bootQueue() {
-    return at.bootQueue();
+    return wiring.bootQueue;
   }
 
   /** What keeps guests from starting on this node. */
   public StartCheck startCheck() {
-    return startCheck;
+    return wiring.startCheck;
   }
 
   /** As {@link #start(VmId, boolean, Progress)}, with another machine or CPU this time. */
   public void start(VmId vmid, boolean ignoreLock, StartOverrides once, Progress progress)
       throws IOException, InterruptedException {
-    beginning.start(vmid, ignoreLock, false, false, once, progress);
+    wiring.guardedStart.start(vmid, ignoreLock, false, false, once, progress);
   }
 
   /**
@@ -364,7 +331,7 @@ public final class Guests {
    * its node. Empty as long as this node is cut off.
    */
   public SortedMap<VmId, Optional<NodeName>> misplaced() throws IOException {
-    return misplaced.find();
+    return wiring.misplacedGuests.find();
   }
 
   /**
@@ -372,8 +339,8 @@ public final class Guests {
    * here, also when its configuration moved away.
    */
   public void requireHere(VmId vmid) throws IOException {
-    if (!misplaced.runsWithoutFile(vmid)) {
-      at.config(vmid);
+    if (!wiring.misplacedGuests.runsWithoutFile(vmid)) {
+      wiring.store.require(vmid);
     }
   }
 
@@ -390,10 +357,11 @@ public final class Guests {
    */
   public void stop(VmId vmid, boolean ignoreLock, Optional<Duration> patience, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      stop.requireAllowed(vmid, ignoreLock || misplaced.runsWithoutFile(vmid));
-      at.bootQueue().settle(vmid);
-      stop.stop(vmid, patience, progress);
+    try (GuestLocks.Held held = wiring.locker.lock(vmid)) {
+      wiring.guestStop.requireAllowed(
+          vmid, ignoreLock || wiring.misplacedGuests.runsWithoutFile(vmid));
+      wiring.bootQueue.settle(vmid);
+      wiring.guestStop.stop(vmid, patience, progress);
     }
   }
 
@@ -407,16 +375,16 @@ public final class Guests {
   public boolean shutdown(
       VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
-    boolean free = ignoreLock || misplaced.runsWithoutFile(vmid);
-    return stop.shutdown(vmid, limit, force, free, progress);
+    boolean free = ignoreLock || wiring.misplacedGuests.runsWithoutFile(vmid);
+    return wiring.guestStop.shutdown(vmid, limit, force, free, progress);
   }
 
   /** Shuts the guest down and starts it again, with its pending changes. */
   public void reboot(VmId vmid, Duration limit, Progress progress)
       throws IOException, InterruptedException {
-    at.requireRunning(vmid);
-    ownership.await(vmid, "VM " + vmid + " is not rebooted", false, progress);
-    List<String> obstacles = start.launches().permanentObstacles(vmid);
+    wiring.processes.requireRunning(vmid);
+    wiring.ownership.await(vmid, "VM " + vmid + " is not rebooted", false, progress);
+    List<String> obstacles = wiring.launchPlanner.permanentObstacles(vmid);
     if (!obstacles.isEmpty()) {
       throw new Refused(
           "VM "
@@ -424,7 +392,7 @@ public final class Guests {
               + " is not rebooted, because it could not start again: "
               + String.join("; ", obstacles));
     }
-    stop.shutdown(vmid, limit, false, false, progress);
+    wiring.guestStop.shutdown(vmid, limit, false, false, progress);
     start(vmid, false, false, true, progress);
   }
 
@@ -435,12 +403,12 @@ public final class Guests {
    */
   public void hibernate(VmId vmid, Optional<StorageId> storage, Progress progress)
       throws IOException, InterruptedException {
-    new Hibernation(at, stop).suspend(vmid, storage, progress);
+    wiring.hibernation.suspend(vmid, storage, progress);
   }
 
   /** Whether the guest's memory lies on a volume. */
   public boolean isAsleep(VmId vmid) throws IOException {
-    return Hibernation.of(at.config(vmid)).isPresent();
+    return Hibernation.of(wiring.store.require(vmid)).isPresent();
   }
 
   /**
@@ -448,7 +416,7 @@ public final class Guests {
    * migration does not run.
    */
   public boolean running(VmId vmid) throws IOException {
-    return at.process(vmid).isPresent() && at.marks().incoming(vmid).isEmpty();
+    return wiring.processes.find(vmid).isPresent() && wiring.marks.incoming(vmid).isEmpty();
   }
 
   /**
@@ -457,42 +425,42 @@ public final class Guests {
    * @throws Refused when it runs
    */
   public void cleanUp(VmId vmid) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      if (at.process(vmid).isPresent() || at.marks().has(vmid)) {
+    try (GuestLocks.Held held = wiring.locker.lock(vmid)) {
+      if (wiring.processes.find(vmid).isPresent() || wiring.marks.has(vmid)) {
         throw new Refused("VM " + vmid + " is running: there is nothing to clean up");
       }
-      at.tidy(vmid);
+      wiring.cleanup.afterExit(vmid);
     }
   }
 
   /** The guests whose QEMU lives and does not execute them. */
   public PauseTracker standstills() {
-    return standstills;
+    return wiring.pauseTracker;
   }
 
   /** The connections of running guests to the host's bridges. */
   public NicReconnect cables() {
-    return cables;
+    return wiring.nicReconnect;
   }
 
   /** What guests read at their first start. */
   public CloudInit cloudInit() {
-    return new CloudInit(at);
+    return wiring.cloudInit;
   }
 
   /** The programs in guests that speak for them. */
   public GuestAgents agents() {
-    return agents;
+    return wiring.guestAgents;
   }
 
   /** The machines of guests that run. */
   public MachineControl machines() {
-    return machines;
+    return wiring.machineControl;
   }
 
   /** What is done with a guest's disks as they are. */
   public Disks disks() {
-    return disks;
+    return wiring.disks;
   }
 
   /** Guests made of what other products saved. */
@@ -502,42 +470,42 @@ public final class Guests {
 
   /** States of a guest to which it can go back. */
   public Snapshots snapshots() {
-    return snapshots;
+    return wiring.snapshots;
   }
 
   /** Guests made from others. */
   public Clones clones() {
-    return clones;
+    return wiring.clones;
   }
 
   /** Disks that come from elsewhere. */
   public DiskImport imports() {
-    return new DiskImport(at);
+    return wiring.diskImport;
   }
 
   /** Guests as files. */
   public Backups backups() {
-    return backups;
+    return wiring.backups;
   }
 
   /** Guests made from their backups. */
   public Restores restores() {
-    return restores;
+    return wiring.restores;
   }
 
   /** Guests' disks that are copied to other nodes again and again. */
   public Replication replication() {
-    return replication;
+    return wiring.replication;
   }
 
   /** What must be so that a guest can run on another node. */
   public MigrationPreconditions migrationConditions() {
-    return conditions;
+    return wiring.migrationPreconditions;
   }
 
   /** Guests that move while they run. */
   public LiveMigration migrations() {
-    return migrations;
+    return wiring.liveMigration;
   }
 
   /**
@@ -550,12 +518,6 @@ public final class Guests {
     destroy(vmid, unreferenced, ignoreLock, () -> {}, progress);
   }
 
-  /** What has to be done before a guest may go. */
-  @FunctionalInterface
-  public interface Farewell {
-    void run() throws IOException, InterruptedException;
-  }
-
   /**
    * As {@link #destroy(VmId, boolean, boolean, Progress)}.
    *
@@ -563,12 +525,16 @@ public final class Guests {
    *     it fails, the guest stays as it is
    */
   public void destroy(
-      VmId vmid, boolean unreferenced, boolean ignoreLock, Farewell first, Progress progress)
+      VmId vmid,
+      boolean unreferenced,
+      boolean ignoreLock,
+      GuestRemoval.BeforeRemoval first,
+      Progress progress)
       throws IOException, InterruptedException {
-    ownership.await(vmid, "VM " + vmid + " is not destroyed", false, progress);
-    new GuestRemoval(at).destroy(vmid, unreferenced, ignoreLock, first, progress);
-    at.bootQueue().settle(vmid);
-    new ReplicaCleanup(at, cluster).afterDestroy(vmid, progress);
+    wiring.ownership.await(vmid, "VM " + vmid + " is not destroyed", false, progress);
+    wiring.guestRemoval.destroy(vmid, unreferenced, ignoreLock, first, progress);
+    wiring.bootQueue.settle(vmid);
+    wiring.replicaCleanup.afterDestroy(vmid, progress);
   }
 
   /**
@@ -578,7 +544,7 @@ public final class Guests {
    * @throws InvalidInput when an option keeps it from starting
    */
   public CommandPreview preview(VmId vmid) throws IOException, InterruptedException {
-    return start.launches().preview(vmid, at.config(vmid));
+    return wiring.launchPlanner.preview(vmid, wiring.store.require(vmid));
   }
 
   /**
@@ -588,7 +554,7 @@ public final class Guests {
    */
   public List<String> obstacles(VmId vmid, boolean running)
       throws IOException, InterruptedException {
-    return start.launches().obstacles(vmid, running);
+    return wiring.launchPlanner.obstacles(vmid, running);
   }
 
   /**
@@ -600,8 +566,7 @@ public final class Guests {
       throws IOException, InterruptedException {
     MigrationOptions terms =
         new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
-    new OfflineMigration(at, conditions, cluster, false)
-        .run(vmid, target, terms, ignoreLock, progress);
+    wiring.offlineMigration.run(vmid, target, terms, ignoreLock, false, progress);
   }
 
   /** As {@link #handOver}; refuses if the guest would get other volumes than it has here. */
@@ -609,13 +574,12 @@ public final class Guests {
       throws IOException, InterruptedException {
     MigrationOptions terms =
         new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
-    new OfflineMigration(at, conditions, cluster, true)
-        .run(vmid, target, terms, ignoreLock, progress);
+    wiring.offlineMigration.run(vmid, target, terms, ignoreLock, true, progress);
   }
 
   /** What this node has under the name of a volume of any node's guest; empty if nothing. */
   public Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
-    return new VolumeLookup(at).find(vmid, volume);
+    return wiring.volumeLookup.find(vmid, volume);
   }
 
   /**
@@ -625,14 +589,15 @@ public final class Guests {
   public void move(
       VmId vmid, NodeName target, MigrationOptions terms, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
-    new OfflineMigration(at, conditions, cluster, false)
-        .run(vmid, target, terms.withLocalDisks(terms.storages()), ignoreLock, progress);
+    wiring.offlineMigration.run(
+        vmid, target, terms.withLocalDisks(terms.storages()), ignoreLock, false, progress);
   }
 
   /** The certificate of the cluster's authority, for viewers; empty when there is none. */
   public String authority() {
     try {
-      return ReadLimit.DEFAULT.readString(at.settings().nodes().resolveSibling("pve-root-ca.pem"));
+      return ReadLimit.DEFAULT.readString(
+          wiring.settings.nodes().resolveSibling("pve-root-ca.pem"));
     } catch (IOException none) {
       return "";
     }
@@ -640,11 +605,11 @@ public final class Guests {
 
   /** Where the guest's screen is shown to VNC. */
   public Path screen(VmId vmid) {
-    return Path.of(at.files().vnc(vmid));
+    return Path.of(wiring.runFiles.vnc(vmid));
   }
 
   /** Where the guest's serial port is, for a console. */
   public Path serial(VmId vmid, int port) {
-    return Path.of(at.files().serial(vmid, port));
+    return Path.of(wiring.runFiles.serial(vmid, port));
   }
 }

@@ -5,13 +5,14 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +21,18 @@ import org.slf4j.LoggerFactory;
  * kernel goes stale when another node resizes or removes the volume (lvchange(8)). Failures are
  * only logged: they must not fail a stop, and the next activation refreshes the mapping.
  */
-public record ActiveVolumes(Workplace at) {
+public final class ActiveVolumes {
   private static final Logger log = LoggerFactory.getLogger(ActiveVolumes.class);
+
+  private final ConfigStore store;
+  private final Storages storages;
+  private final QemuProcesses processes;
+
+  public ActiveVolumes(ConfigStore store, Storages storages, QemuProcesses processes) {
+    this.store = store;
+    this.storages = storages;
+    this.processes = processes;
+  }
 
   /**
    * Deactivates the guest's volumes, except the drives of its QEMU if that runs here. The guest may
@@ -29,12 +40,12 @@ public record ActiveVolumes(Workplace at) {
    */
   public void release(VmId vmid) {
     try {
-      Optional<VmConfig> config = config(vmid);
+      Optional<VmConfig> config = store.readOnAnyNode(vmid);
       if (config.isEmpty()) {
         return;
       }
       SortedSet<VolumeId> idle = new TreeSet<>(GuestDisks.named(config.get()));
-      if (at.process(vmid).isPresent()) {
+      if (processes.find(vmid).isPresent()) {
         for (Drive drive : Drive.in(config.get().values())) {
           drive.volume().ifPresent(attached -> idle.removeIf(attached::isSameAs));
         }
@@ -50,7 +61,7 @@ public record ActiveVolumes(Workplace at) {
     for (VolumeId volume : volumes) {
       try {
         if (!belongsToNeighbour(vmid, volume)) {
-          at.storages().deactivate(volume);
+          storages.deactivate(volume);
         }
       } catch (InvalidInput notOnThisNode) {
         log.debug("VM {}: '{}' is not deactivated: {}", vmid, volume, notOnThisNode.getMessage());
@@ -63,12 +74,6 @@ public record ActiveVolumes(Workplace at) {
   /** Another guest of this node may be about to open it, and deactivates it itself. */
   private boolean belongsToNeighbour(VmId vmid, VolumeId volume) throws IOException {
     VmId owner = volume.owner().orElse(vmid);
-    return !owner.equals(vmid) && at.store().read(owner).isPresent();
-  }
-
-  private Optional<VmConfig> config(VmId vmid) throws IOException {
-    Optional<VmConfig> here = at.store().read(vmid);
-    NodeName node = here.isPresent() ? null : at.store().everywhere().get(vmid);
-    return node == null ? here : at.store().read(node, vmid);
+    return !owner.equals(vmid) && store.read(owner).isPresent();
   }
 }

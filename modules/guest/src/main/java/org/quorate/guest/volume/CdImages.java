@@ -9,13 +9,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeProbe;
 import tools.jackson.databind.JsonNode;
 
@@ -23,9 +25,19 @@ import tools.jackson.databind.JsonNode;
  * CD images never keep a guest from running. One whose file is gone or whose storage is unavailable
  * is left out of the run, and stays in the configuration.
  */
-public record CdImages(Workplace at) {
+public final class CdImages {
   /** Enough to mount a network file system; a slower storage delays every start by this much. */
   static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private final ConfigStore store;
+  private final Storages storages;
+  private final QemuProcesses processes;
+
+  public CdImages(ConfigStore store, Storages storages, QemuProcesses processes) {
+    this.store = store;
+    this.storages = storages;
+    this.processes = processes;
+  }
 
   /** The drives that hold an image. A cloud-init drive is none: the guest depends on it. */
   public static List<Drive> in(SortedMap<String, String> values) {
@@ -43,7 +55,7 @@ public record CdImages(Workplace at) {
     in(values).forEach(drive -> images.put(drive.volume().orElseThrow(), VolumeProbe.Access.READ));
     SortedMap<String, String> missing = new TreeMap<>();
     if (!images.isEmpty()) {
-      Map<VolumeId, VolumeProbe.Result> results = at.storages().probe().probeAfresh(images, LIMIT);
+      Map<VolumeId, VolumeProbe.Result> results = storages.probe().probeAfresh(images, LIMIT);
       for (Drive drive : in(values)) {
         VolumeProbe.Result result = results.get(drive.volume().orElseThrow());
         if (result != null && result.state() != VolumeProbe.State.USABLE) {
@@ -84,11 +96,13 @@ public record CdImages(Workplace at) {
    */
   public Set<String> unused(VmId vmid, VmConfig config) throws IOException {
     List<Drive> drives = in(config.values());
-    if (drives.isEmpty() || at.store().read(vmid).isEmpty()) {
+    if (drives.isEmpty() || store.read(vmid).isEmpty()) {
       return Set.of();
     }
     try {
-      return at.process(vmid).isEmpty() ? missing(config.values()).keySet() : empty(vmid, drives);
+      return processes.find(vmid).isEmpty()
+          ? missing(config.values()).keySet()
+          : empty(vmid, drives);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new IOException("the check of the CD drives of VM " + vmid + " was stopped", stopped);
@@ -97,8 +111,8 @@ public record CdImages(Workplace at) {
 
   private Set<String> empty(VmId vmid, List<Drive> drives) throws InterruptedException {
     Set<String> empty = new TreeSet<>();
-    try (QmpClient qmp = at.qmp(vmid)) {
-      for (JsonNode block : qmp.execute("query-block", Workplace.QMP_LIMIT)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
+      for (JsonNode block : qmp.execute("query-block", QemuProcesses.QMP_LIMIT)) {
         if (!block.has("inserted")) {
           empty.add(block.path("qdev").asString(""));
         }

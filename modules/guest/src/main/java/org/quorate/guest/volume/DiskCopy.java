@@ -9,12 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.InternalSnapshot;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.migration.tls.TlsDirectory;
-import org.quorate.guest.runtime.Workplace;
-import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -28,6 +27,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots.RawImage;
 import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Kind;
 
@@ -35,18 +35,34 @@ import org.quorate.storage.node.VolumeChains.Kind;
 public final class DiskCopy {
   private static final int STEP = 10;
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final Storages storages;
+  private final ActiveVolumes activeVolumes;
+  private final GuestDisks guestDisks;
   private final long bytesPerSecond;
 
-  public DiskCopy(Workplace at) {
-    this(at, 0);
+  public DiskCopy(
+      GuestSettings settings,
+      Storages storages,
+      ActiveVolumes activeVolumes,
+      GuestDisks guestDisks) {
+    this(settings, storages, activeVolumes, guestDisks, 0);
   }
 
   /**
    * @param bytesPerSecond at most, of copies on this node; 0 for no limit
    */
-  public DiskCopy(Workplace at, long bytesPerSecond) {
-    this.at = at;
+  private DiskCopy(
+      GuestSettings settings,
+      Storages storages,
+      ActiveVolumes activeVolumes,
+      GuestDisks guestDisks,
+      long bytesPerSecond) {
+    this.settings = settings;
+    this.storages = storages;
+    this.activeVolumes = activeVolumes;
+    this.guestDisks = guestDisks;
+
     this.bytesPerSecond = bytesPerSecond;
   }
 
@@ -67,14 +83,14 @@ public final class DiskCopy {
       Progress progress)
       throws IOException, InterruptedException {
     Volume source =
-        at.storages()
+        storages
             .find(from)
             .orElseThrow(
                 () -> new Refused(key + ": volume '" + from + "' does not exist on this node"));
     DiskFormat wanted =
-        format.isPresent() ? format.get() : at.storages().format(target, source.format());
+        format.isPresent() ? format.get() : storages.format(target, source.format());
     try (Source image = open(source, snapshot)) {
-      Volume made = new GuestDisks(at).allocate(target, owner, wanted, image.size(), progress);
+      Volume made = guestDisks.allocate(target, owner, wanted, image.size(), progress);
       allocated.add(made.id());
       progress.line(key + ": copying '" + from + "' to '" + made.id() + "', " + image.size());
       fill(key, image.arguments(), made, progress);
@@ -101,14 +117,14 @@ public final class DiskCopy {
       throws IOException, InterruptedException {
     VolumeId id = volume.id();
     Optional<RawImage> separate =
-        snapshot.isEmpty() ? Optional.empty() : new DiskSnapshots(at).of(id).open(snapshot.get());
+        snapshot.isEmpty() ? Optional.empty() : guestDisks.snapshots(id).open(snapshot.get());
     if (separate.isPresent()) {
       RawImage raw = separate.get();
       return new Source(List.of("-f", "raw", raw.address()), raw.size(), raw);
     }
     boolean opened = false;
     try {
-      Image image = at.storages().open(id);
+      Image image = storages.open(id);
       Optional<Source> grown =
           snapshot.isEmpty() ? Optional.empty() : grownSince(volume, image, snapshot.get());
       if (grown.isPresent()) {
@@ -117,12 +133,12 @@ public final class DiskCopy {
       List<String> arguments = new ArrayList<>(List.of("-f", volume.format().word()));
       snapshot.ifPresent(name -> arguments.addAll(List.of("-l", "snapshot.name=" + name)));
       arguments.add(image.fileName());
-      Source source = new Source(arguments, virtualSize(volume), () -> deactivate(at, id));
+      Source source = new Source(arguments, virtualSize(volume), () -> deactivate(id));
       opened = true;
       return source;
     } finally {
       if (!opened) {
-        deactivate(at, id);
+        deactivate(id);
       }
     }
   }
@@ -140,17 +156,16 @@ public final class DiskCopy {
     if (then.bytes() >= now) {
       return Optional.empty();
     }
-    InternalSnapshot cut =
-        InternalSnapshot.open(image, snapshot, then.bytes(), at.settings().run());
+    InternalSnapshot cut = InternalSnapshot.open(image, snapshot, then.bytes(), settings.run());
     return Optional.of(new Source(cut.arguments(), then, cut));
   }
 
   /** A logical volume is larger than the qcow2 image on it. */
   private DiskSize virtualSize(Volume volume) throws IOException {
-    if (!new VolumeChains(at.storages()).kind(volume.id()).equals(Optional.of(Kind.DEVICES))) {
+    if (!new VolumeChains(storages).kind(volume.id()).equals(Optional.of(Kind.DEVICES))) {
       return volume.size();
     }
-    try (InputStream device = Files.newInputStream(at.storages().path(volume.id()))) {
+    try (InputStream device = Files.newInputStream(storages.path(volume.id()))) {
       return QcowHeader.parse(device.readNBytes(QcowHeader.LENGTH))
           .map(header -> new DiskSize(header.virtualBytes()))
           .orElseThrow(() -> new IOException("'" + volume.id() + "' holds no qcow2 image"));
@@ -158,10 +173,10 @@ public final class DiskCopy {
   }
 
   /** Deactivates a volume after a copy, unless it is open. A failure does not undo the copy. */
-  public static void deactivate(Workplace at, VolumeId volume) throws IOException {
+  public void deactivate(VolumeId volume) throws IOException {
     Optional<VmId> owner = volume.owner();
     if (owner.isPresent()) {
-      Whole.run(() -> new ActiveVolumes(at).release(owner.get(), List.of(volume)));
+      Whole.run(() -> activeVolumes.release(owner.get(), List.of(volume)));
     }
   }
 
@@ -186,10 +201,10 @@ public final class DiskCopy {
   private void fill(
       String key, List<String> launcher, List<String> image, Volume made, Progress progress)
       throws IOException, InterruptedException {
-    Image target = at.storages().open(made.id());
+    Image target = storages.open(made.id());
     List<String> arguments = new ArrayList<>(List.of("-p", "-n", "-O", made.format().word()));
     arguments.addAll(limited(bytesPerSecond));
-    if (at.storages().allocatesZeroed(made.id().storage())) {
+    if (storages.allocatesZeroed(made.id().storage())) {
       arguments.add("--target-is-zero");
     }
     arguments.addAll(image);
@@ -199,7 +214,7 @@ public final class DiskCopy {
     } catch (IOException failed) {
       throw notCopied(key, failed);
     } finally {
-      deactivate(at, made.id());
+      deactivate(made.id());
     }
   }
 
@@ -262,5 +277,10 @@ public final class DiskCopy {
         }
       }
     };
+  }
+
+  /** The same with a bandwidth limit in bytes per second; 0 for none. */
+  public DiskCopy limitedTo(long limit) {
+    return new DiskCopy(settings, storages, activeVolumes, guestDisks, limit);
   }
 }

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -24,15 +24,19 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeSnapshots;
+import org.quorate.storage.node.Storages;
 
 /** The volumes that a guest's configuration names, and how they go. */
 public final class GuestDisks {
   private static final int MAX_UNUSED = 256;
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final Storages storages;
 
-  public GuestDisks(Workplace at) {
-    this.at = at;
+  public GuestDisks(ConfigStore store, Storages storages) {
+    this.store = store;
+    this.storages = storages;
   }
 
   /** The guest's own disk under the key; empty for other options, CDs and others' disks. */
@@ -108,7 +112,7 @@ public final class GuestDisks {
   public Volume allocate(
       StorageId storage, VmId vmid, DiskFormat format, DiskSize size, Progress progress)
       throws IOException, InterruptedException {
-    Storage.Space space = space(at.storages().definition(storage));
+    Storage.Space space = space(storages.definition(storage));
     long free = space.available() >> 20;
     if (space.total() > 0 && free == 0) {
       throw new Refused("storage '" + storage + "' is full: make room there, or use another one");
@@ -124,7 +128,7 @@ public final class GuestDisks {
               + size
               + " may come to need");
     }
-    return at.storages().allocate(storage, vmid, format, size);
+    return storages.allocate(storage, vmid, format, size);
   }
 
   /**
@@ -132,7 +136,7 @@ public final class GuestDisks {
    */
   private Storage.Space space(StorageDefinition storage) {
     try {
-      return storage.offersLuns() ? Storage.Space.NONE : at.storages().space(storage);
+      return storage.offersLuns() ? Storage.Space.NONE : storages.space(storage);
     } catch (IOException unknown) {
       return Storage.Space.NONE;
     }
@@ -163,7 +167,7 @@ public final class GuestDisks {
     for (VolumeId volume : volumes) {
       if (isStorageKnown(volume)) {
         try {
-          var place = at.storages().address(volume);
+          var place = storages.address(volume);
         } catch (InvalidInput unusable) {
           throw new InvalidInput(
               "'" + volume + "' cannot be freed, so nothing was changed: " + unusable.getMessage());
@@ -177,7 +181,7 @@ public final class GuestDisks {
     for (VolumeId volume : volumes) {
       Optional<String> need;
       try {
-        need = at.storages().need(volume);
+        need = storages.need(volume);
       } catch (InvalidInput unusable) {
         continue; // it cannot be freed either
       }
@@ -189,20 +193,7 @@ public final class GuestDisks {
   }
 
   private boolean isStorageKnown(VolumeId volume) throws IOException {
-    return at.storages().config().storage(volume.storage()).isPresent();
-  }
-
-  /**
-   * Writes a configuration that names some volumes no more, and frees them; also when the daemon
-   * dies in between.
-   */
-  public void drop(VmId vmid, VmConfig config, Collection<VolumeId> volumes, Progress progress)
-      throws IOException, InterruptedException {
-    try (NewDisks gone = NewDisks.of(at, vmid)) {
-      gone.replace(volumes);
-      at.store().write(vmid, config);
-      gone.keepAndFree(progress);
-    }
+    return storages.config().storage(volume.storage()).isPresent();
   }
 
   /**
@@ -213,7 +204,7 @@ public final class GuestDisks {
     for (VolumeId volume : volumes) {
       try {
         progress.line(
-            SlowRemoval.free(at.storages(), volume)
+            SlowRemoval.free(storages, volume)
                 ? "freed '" + volume + "'"
                 : "'"
                     + volume
@@ -221,11 +212,26 @@ public final class GuestDisks {
       } catch (InvalidInput unusable) {
         progress.warn("'" + volume + "' was left: " + unusable.getMessage());
       } catch (IOException resists) {
-        at.store().write(vmid, withUnused(at.config(vmid), volume));
+        store.write(vmid, withUnused(store.require(vmid), volume));
         throw new IOException(
             "'" + volume + "' could not be freed and is kept as unused: " + resists.getMessage(),
             resists);
       }
     }
+  }
+
+  public static VolumeId volume(VmConfig config, String key) {
+    return config
+        .get(key)
+        .flatMap(value -> Drive.of(key, value))
+        .flatMap(Drive::volume)
+        .orElseThrow(() -> new Refused("the VM has no disk '" + key + "'"));
+  }
+
+  /** The snapshots of a volume; refused if its storage has none. */
+  public VolumeSnapshots snapshots(VolumeId volume) throws IOException {
+    return storages
+        .snapshots(volume)
+        .orElseThrow(() -> new Refused("'" + volume + "' cannot have snapshots"));
   }
 }

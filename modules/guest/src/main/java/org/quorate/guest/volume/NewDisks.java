@@ -7,17 +7,20 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.NoQuorum;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.PendingAllocations;
 import org.quorate.guest.files.PendingAllocations.Making;
 import org.quorate.guest.recovery.OrphanedAllocations;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +33,13 @@ import org.slf4j.LoggerFactory;
 public final class NewDisks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NewDisks.class);
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocks allocationLocks;
+  private final PendingAllocations allocations;
+  private final GuestDisks guestDisks;
+  private final StrandedDisks strandedDisks;
   private final boolean whole;
   private final VmId vmid;
   private final VmId subject;
@@ -50,54 +59,31 @@ public final class NewDisks implements AutoCloseable {
     public void add(VolumeId made) throws IOException, InterruptedException;
   }
 
-  private NewDisks(Workplace at, boolean whole, VmId vmid, VmId subject) {
-    this.at = at;
+  private NewDisks(Factory factory, boolean whole, VmId vmid, VmId subject) {
+    this.settings = factory.settings;
+    this.store = factory.store;
+    this.storages = factory.storages;
+    this.allocationLocks = factory.allocationLocks;
+    this.allocations = factory.allocations;
+    this.guestDisks = factory.guestDisks;
+    this.strandedDisks = factory.strandedDisks;
+
     this.whole = whole;
     this.vmid = vmid;
     this.subject = subject;
     this.name = vmid + "." + UUID.randomUUID();
   }
 
-  /** Disks for a guest that is there. */
-  public static NewDisks of(Workplace at, VmId vmid) {
-    return new NewDisks(at, false, vmid, vmid);
-  }
-
-  /**
-   * Takes the id of a new guest, which has nothing but a lock until its configuration is written.
-   *
-   * @param subject the guest that the task is about
-   * @throws FileAlreadyExistsException when a guest has the id
-   */
-  public static NewDisks ofNew(Workplace at, VmId vmid, String lock, VmId subject)
-      throws IOException, InterruptedException {
-    NewDisks made = new NewDisks(at, true, vmid, subject);
-    boolean taken = false;
-    try {
-      made.note();
-      at.store().create(vmid, VmConfig.empty().with("lock", lock));
-      taken = true;
-      return made;
-    } catch (FileAlreadyExistsException | NoQuorum refused) {
-      made.keep();
-      throw refused;
-    } finally {
-      if (!taken) { // the file may be there all the same: the note stays
-        made.close();
-      }
-    }
-  }
-
   private void note() throws IOException, InterruptedException {
     if (held == null) {
-      held = at.makers().take(vmid, at.settings().lockWait());
+      held = allocationLocks.take(vmid, settings.lockWait());
     }
     if (held == null) {
       throw new Refused("VM " + vmid + " is still being made: try again when that has ended");
     }
     List<VolumeId> all = new ArrayList<>(disks);
     all.addAll(replaced);
-    at.makings().write(name, new Making(whole, vmid, subject, all));
+    allocations.write(name, new Making(whole, vmid, subject, all));
   }
 
   public void add(VolumeId made) throws IOException, InterruptedException {
@@ -113,8 +99,8 @@ public final class NewDisks implements AutoCloseable {
    */
   public void replace(Collection<VolumeId> old) throws IOException, InterruptedException {
     if (!old.isEmpty()) {
-      at.store().read(vmid).ifPresent(config -> Protection.requireRemovable(vmid, config, old));
-      new StrandedDisks(at).release(vmid, old);
+      store.read(vmid).ifPresent(config -> Protection.requireRemovable(vmid, config, old));
+      strandedDisks.release(vmid, old);
       replaced.addAll(old);
       note();
     }
@@ -126,7 +112,7 @@ public final class NewDisks implements AutoCloseable {
       // A new disk takes the name of a replaced one that was missing from its storage.
       List<VolumeId> old =
           replaced.stream().filter(one -> disks.stream().noneMatch(one::isSameAs)).toList();
-      new GuestDisks(at).free(vmid, old, progress);
+      guestDisks.free(vmid, old, progress);
     } finally { // one that resists is named again
       keep();
     }
@@ -144,7 +130,7 @@ public final class NewDisks implements AutoCloseable {
   public void name(VmConfig naming, VmConfig former) throws IOException {
     mayBeNamed = true;
     try {
-      at.store().write(vmid, naming);
+      store.write(vmid, naming);
     } catch (IOException failed) {
       if (!(failed instanceof NoQuorum)) {
         restore(former, failed);
@@ -156,12 +142,12 @@ public final class NewDisks implements AutoCloseable {
 
   /** As {@link #name(VmConfig, VmConfig)}, in place of what the guest's file says now. */
   public void name(VmConfig naming) throws IOException {
-    name(naming, at.config(vmid));
+    name(naming, store.require(vmid));
   }
 
   private void restore(VmConfig former, IOException unknown) throws IOException {
     try {
-      at.store().conclude(vmid, former);
+      store.conclude(vmid, former);
     } catch (IOException still) { // people have to hear that it may have been done
       unknown.addSuppressed(still);
       throw unknown;
@@ -176,7 +162,7 @@ public final class NewDisks implements AutoCloseable {
   /** A configuration names them now, and what they replace is gone. */
   public void keep() {
     try {
-      at.makings().remove(name);
+      allocations.remove(name);
     } catch (IOException harmless) { // disks that are named stay
       log.warn("VM {}: a note of its new disks stays: {}", vmid, harmless.getMessage());
     } finally {
@@ -210,20 +196,73 @@ public final class NewDisks implements AutoCloseable {
       }
       for (VolumeId disk : disks) {
         try {
-          at.storages().freeReplaced(disk, vmid);
+          storages.freeReplaced(disk, vmid);
         } catch (InvalidInput refused) {
-          if (at.storages().usage().of(disk).isEmpty()) {
+          if (storages.usage().of(disk).isEmpty()) {
             throw refused;
           }
           log.warn("VM {}: {}", vmid, refused.getMessage());
         }
       }
       if (whole) {
-        at.store().delete(vmid);
+        store.delete(vmid);
       }
       keep();
     } finally {
       close();
+    }
+  }
+
+  /** Creates instances from the dependencies that they share. */
+  public record Factory(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocks allocationLocks,
+      PendingAllocations allocations,
+      GuestDisks guestDisks,
+      StrandedDisks strandedDisks) {
+    /** Disks for a guest that is there. */
+    public NewDisks of(VmId vmid) {
+      return new NewDisks(this, false, vmid, vmid);
+    }
+
+    /**
+     * Takes the id of a new guest, which has nothing but a lock until its configuration is written.
+     *
+     * @param subject the guest that the task is about
+     * @throws FileAlreadyExistsException when a guest has the id
+     */
+    public NewDisks ofNew(VmId vmid, String lock, VmId subject)
+        throws IOException, InterruptedException {
+      NewDisks made = new NewDisks(this, true, vmid, subject);
+      boolean taken = false;
+      try {
+        made.note();
+        store.create(vmid, VmConfig.empty().with("lock", lock));
+        taken = true;
+        return made;
+      } catch (FileAlreadyExistsException | NoQuorum refused) {
+        made.keep();
+        throw refused;
+      } finally {
+        if (!taken) { // the file may be there all the same: the note stays
+          made.close();
+        }
+      }
+    }
+
+    /**
+     * Writes a configuration that names some volumes no more, and frees them; also when the daemon
+     * dies in between.
+     */
+    public void drop(VmId vmid, VmConfig config, Collection<VolumeId> volumes, Progress progress)
+        throws IOException, InterruptedException {
+      try (NewDisks gone = of(vmid)) {
+        gone.replace(volumes);
+        store.write(vmid, config);
+        gone.keepAndFree(progress);
+      }
     }
   }
 }

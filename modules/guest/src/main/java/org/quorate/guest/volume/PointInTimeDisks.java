@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.Mirrors;
@@ -21,10 +22,11 @@ import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
 
 /**
  * A guest's disks as they were at one moment, whether it runs or not. While a stopped guest's are
@@ -34,7 +36,10 @@ public final class PointInTimeDisks implements AutoCloseable {
   /** Of files in which a running guest's old blocks are kept meanwhile. */
   private static final String ASIDE = ".aside";
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final Storages storages;
+  private final QemuProcesses processes;
+  private final ActiveVolumes activeVolumes;
   private final VmId vmid;
   private final List<Disk> disks;
   private final Optional<Blocks> guest;
@@ -65,21 +70,24 @@ public final class PointInTimeDisks implements AutoCloseable {
   /**
    * @param still whether the guest does nothing until this is closed
    */
-  public PointInTimeDisks(Workplace at, VmId vmid, List<Disk> disks, boolean still)
+  private PointInTimeDisks(Factory factory, VmId vmid, List<Disk> disks, boolean still)
       throws IOException, InterruptedException {
-    this(at, vmid, disks, still, at.process(vmid).map(running -> at.blocks(vmid)));
-  }
-
-  /** Disks that the guest's QEMU, if it has one, does not have open. */
-  public static PointInTimeDisks detached(Workplace at, VmId vmid, List<Disk> disks)
-      throws IOException, InterruptedException {
-    return new PointInTimeDisks(at, vmid, disks, true, Optional.empty());
+    this(
+        factory,
+        vmid,
+        disks,
+        still,
+        factory.processes.find(vmid).map(running -> factory.processes.blocks(vmid)));
   }
 
   private PointInTimeDisks(
-      Workplace at, VmId vmid, List<Disk> disks, boolean still, Optional<Blocks> guest)
+      Factory factory, VmId vmid, List<Disk> disks, boolean still, Optional<Blocks> guest)
       throws IOException, InterruptedException {
-    this.at = at;
+    this.settings = factory.settings;
+    this.storages = factory.storages;
+    this.processes = factory.processes;
+    this.activeVolumes = factory.activeVolumes;
+
     this.vmid = vmid;
     this.disks = disks;
     this.still = still;
@@ -88,11 +96,11 @@ public final class PointInTimeDisks implements AutoCloseable {
     try {
       for (Disk disk : disks) {
         if (!isInGuest(disk)) {
-          at.storages().activate(disk.volume().id());
+          storages.activate(disk.volume().id());
         }
         if (guest.isEmpty()) {
           activated.add(disk.volume().id());
-          open(disk, at.storages().image(disk.volume().id()));
+          open(disk, storages.image(disk.volume().id()));
         }
       }
       opened = true;
@@ -115,7 +123,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   private StorageDaemon daemon() throws IOException, InterruptedException {
     StorageDaemon running = daemon;
     if (running == null) {
-      running = StorageDaemon.start(at.settings().run());
+      running = StorageDaemon.start(settings.run());
       daemon = running;
     }
     return running;
@@ -216,7 +224,7 @@ public final class PointInTimeDisks implements AutoCloseable {
           for (Disk disk : disks) {
             if (!disk.seen()) {
               try (OutputStream out = Files.newOutputStream(beside(disk))) {
-                Files.copy(at.storages().path(disk.volume().id()), out);
+                Files.copy(storages.path(disk.volume().id()), out);
               }
             }
           }
@@ -228,7 +236,7 @@ public final class PointInTimeDisks implements AutoCloseable {
     }
     for (Disk disk : disks) {
       if (!disk.seen()) {
-        open(disk, at.storages().image(disk.volume().id()).copiedTo(beside(disk).toString()));
+        open(disk, storages.image(disk.volume().id()).copiedTo(beside(disk).toString()));
       }
     }
   }
@@ -254,19 +262,19 @@ public final class PointInTimeDisks implements AutoCloseable {
   }
 
   private Path beside(Disk disk) throws IOException {
-    Path path = at.storages().path(disk.volume().id());
+    Path path = storages.path(disk.volume().id());
     String name = "." + path.getFileName() + ASIDE;
     if (Files.isRegularFile(path)) {
       return path.resolveSibling(name);
     }
     // Beside a device there is only memory.
-    Path state = Files.createDirectories(at.settings().replicas());
+    Path state = Files.createDirectories(settings.replicas());
     return state.resolve("." + disk.volume().id().storage() + name);
   }
 
   /** Lets each program that has disks open prove who this node is. */
   public void identify() throws IOException, InterruptedException {
-    try (TlsDirectory identity = at.identity()) {
+    try (TlsDirectory identity = TlsDirectory.of(settings)) {
       if (guest.isPresent()) {
         try (QmpClient qmp = guest.get().connect()) {
           identity.offer(qmp, Mirrors.TLS, "client");
@@ -286,7 +294,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   public void close() throws IOException {
     try {
       PointInTimeView taken = moment;
-      if (taken != null && at.process(vmid).isPresent()) {
+      if (taken != null && processes.find(vmid).isPresent()) {
         taken.close();
       } else if (taken != null) {
         taken.abandon();
@@ -304,8 +312,26 @@ public final class PointInTimeDisks implements AutoCloseable {
         for (Path old : aside) {
           Files.deleteIfExists(old);
         }
-        new ActiveVolumes(at).release(vmid, activated);
+        activeVolumes.release(vmid, activated);
       }
+    }
+  }
+
+  /** Creates instances from the dependencies that they share. */
+  public record Factory(
+      GuestSettings settings,
+      Storages storages,
+      QemuProcesses processes,
+      ActiveVolumes activeVolumes) {
+    public PointInTimeDisks create(VmId vmid, List<Disk> disks, boolean still)
+        throws IOException, InterruptedException {
+      return new PointInTimeDisks(this, vmid, disks, still);
+    }
+
+    /** Disks that the guest's QEMU, if it has one, does not have open. */
+    public PointInTimeDisks detached(VmId vmid, List<Disk> disks)
+        throws IOException, InterruptedException {
+      return new PointInTimeDisks(this, vmid, disks, true, Optional.empty());
     }
   }
 }

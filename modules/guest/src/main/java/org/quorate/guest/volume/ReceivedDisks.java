@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Exports;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.StorageDaemon;
@@ -11,18 +12,20 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qemu.BlockNode;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
 
 /** New disks of stopped guests, to which the guests' nodes write over NBD with TLS. */
 public final class ReceivedDisks {
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final Storages storages;
   private final Map<VmId, StorageDaemon> open = new ConcurrentHashMap<>();
 
-  public ReceivedDisks(Workplace at) {
-    this.at = at;
+  public ReceivedDisks(GuestSettings settings, Storages storages) {
+    this.settings = settings;
+    this.storages = storages;
   }
 
   /** What a disk is called between the nodes. */
@@ -34,10 +37,10 @@ public final class ReceivedDisks {
   public int listen(VmId vmid, List<Drive> drives, String address)
       throws IOException, InterruptedException {
     close(vmid);
-    StorageDaemon daemon = StorageDaemon.start(at.settings().run());
+    StorageDaemon daemon = StorageDaemon.start(settings.run());
     open.put(vmid, daemon);
     boolean listens = false;
-    try (TlsDirectory identity = at.identity()) {
+    try (TlsDirectory identity = TlsDirectory.of(settings)) {
       try (QmpClient qmp = daemon.blocks().connect()) {
         identity.offer(qmp, Mirrors.TLS, "server");
       }
@@ -45,7 +48,7 @@ public final class ReceivedDisks {
       int port = exports.listen(address, Mirrors.TLS);
       for (Drive drive : drives) {
         VolumeId volume = drive.volume().orElseThrow();
-        Image image = at.storages().open(volume);
+        Image image = storages.open(volume);
         // As a plain disk, whatever it is to the guest.
         Drive plain = Drive.of("scsi0", volume + ",cache=writeback,discard=on").orElseThrow();
         daemon.blocks().add(BlockNode.of(plain, image, name(drive.key())));

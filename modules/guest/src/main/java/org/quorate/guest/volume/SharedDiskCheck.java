@@ -5,11 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.storage.node.Storages;
 
 /**
  * Disks that two guests would write to, which only a file system made for that survives. The names
@@ -17,10 +19,14 @@ import org.quorate.model.VmId;
  * with {@code shared=1} is meant to be.
  */
 public final class SharedDiskCheck {
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
 
-  public SharedDiskCheck(Workplace at) {
-    this.at = at;
+  public SharedDiskCheck(GuestSettings settings, ConfigStore store, Storages storages) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
   }
 
   /** What is to be said of each disk of the guest that another one has too. */
@@ -42,7 +48,7 @@ public final class SharedDiskCheck {
 
   /** The same for a disk that is given to the guest; what it has already may be changed. */
   public Optional<VmId> otherThanOfNew(VmId vmid, Drive drive) throws IOException {
-    Optional<VmConfig> before = at.store().read(vmid);
+    Optional<VmConfig> before = store.read(vmid);
     return before.isPresent() && names(before.get(), drive) ? Optional.empty() : other(vmid, drive);
   }
 
@@ -53,10 +59,10 @@ public final class SharedDiskCheck {
     if (own || fresh || drive.cdrom() || drive.properties().flag("shared", false)) {
       return Optional.empty();
     }
-    for (Map.Entry<VmId, NodeName> guest : at.store().everywhere().entrySet()) {
+    for (Map.Entry<VmId, NodeName> guest : store.everywhere().entrySet()) {
       if (!guest.getKey().equals(vmid)) {
-        Optional<VmConfig> config = at.store().read(guest.getValue(), guest.getKey());
-        boolean near = guest.getValue().equals(at.settings().node()) || isSameOnAllNodes(drive);
+        Optional<VmConfig> config = store.read(guest.getValue(), guest.getKey());
+        boolean near = guest.getValue().equals(settings.node()) || isSameOnAllNodes(drive);
         if (near && config.isPresent() && names(config.get(), drive)) {
           return Optional.of(guest.getKey());
         }
@@ -68,7 +74,7 @@ public final class SharedDiskCheck {
   /** {@code /dev/sdb} is another disk on each node; what is named by its serial number is not. */
   private boolean isSameOnAllNodes(Drive drive) throws IOException {
     return drive.volume().isPresent()
-        ? at.storages()
+        ? storages
             .config()
             .storage(drive.volume().get().storage())
             .filter(storage -> storage.shared())

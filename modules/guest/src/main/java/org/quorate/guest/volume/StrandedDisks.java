@@ -4,16 +4,33 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import org.quorate.guest.runtime.Workplace;
+import java.util.function.Predicate;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /**
  * Local volumes that a guest names but its node does not have: a failover without a replica leaves
  * unused disks and saved memory on the failed node. They are usable again after a failback.
  */
-public record StrandedDisks(Workplace at) {
+public final class StrandedDisks {
+
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final Predicate<VmId> hasReplica;
+
+  public StrandedDisks(
+      GuestSettings settings, ConfigStore store, Storages storages, Predicate<VmId> hasReplica) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.hasReplica = hasReplica;
+  }
+
   /**
    * Call before the guest stops naming these volumes. Nothing records which node has a missing one,
    * so all are told to rename it; otherwise a later guest with this id could attach it.
@@ -26,16 +43,16 @@ public record StrandedDisks(Workplace at) {
       }
     }
     if (!stranded.isEmpty()) {
-      at.store().catalogs().notes().markStranded(at.settings().node(), vmid, stranded);
+      store.catalogs().notes().markStranded(settings.node(), vmid, stranded);
     }
   }
 
   private boolean isStranded(VmId vmid, VolumeId volume) throws IOException {
-    if (at.storages().config().storage(volume.storage()).filter(one -> !one.shared()).isEmpty()) {
+    if (storages.config().storage(volume.storage()).filter(one -> !one.shared()).isEmpty()) {
       return false;
     }
     try { // After an incomplete failover this node has only a replica.
-      return at.replicas().has(vmid) || at.storages().find(volume).isEmpty();
+      return hasReplica.test(vmid) || storages.find(volume).isEmpty();
     } catch (InvalidInput notOnThisNode) {
       return true;
     } catch (IOException damaged) { // it exists, and must remain removable

@@ -5,12 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.StorageDaemon;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,14 +31,14 @@ public final class VolumeFile implements AutoCloseable {
     this.daemon = daemon;
   }
 
-  public static VolumeFile of(Workplace at, VolumeId volume)
+  public static VolumeFile of(GuestSettings settings, Storages storages, VolumeId volume)
       throws IOException, InterruptedException {
-    Image image = new Image(at.storages().address(volume), DiskFormat.RAW);
+    Image image = new Image(storages.address(volume), DiskFormat.RAW);
     if (image.isLocal()) {
       return new VolumeFile(Path.of(image.address()), null);
     }
     // Not in the daemon's directory, which must be removable even if a dead mount is left.
-    Path run = Files.createDirectories(at.settings().run());
+    Path run = Files.createDirectories(settings.run());
     StorageDaemon daemon = StorageDaemon.start(run);
     boolean exported = false;
     try {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.blocks.FailingTargets;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -23,7 +23,7 @@ import org.quorate.storage.VolumeId;
 /** A node whose storages also hold backups, with the steps that backup tests share. */
 final class BackupNode {
   final Guests guests;
-  final Workplace at;
+  final GuestWiring wiring;
   private final Path dir;
 
   /** Names the next backup; advances with each. */
@@ -35,7 +35,7 @@ final class BackupNode {
     Files.writeString(cfg, Files.readString(cfg).replace("images", "images,backup"));
     this.dir = dir;
     this.guests = node.guests;
-    this.at = node.at();
+    this.wiring = node.wiring();
   }
 
   String option(VmId vmid, String key) throws IOException {
@@ -47,7 +47,7 @@ final class BackupNode {
   }
 
   Path file(VmId vmid, String key) throws IOException {
-    return at.storages().path(volume(vmid, key));
+    return wiring.storages.path(volume(vmid, key));
   }
 
   /** Runs a qemu-io command on a disk of a stopped guest; a read has to find its pattern. */
@@ -68,7 +68,7 @@ final class BackupNode {
   Path backUp(VmId vmid, String storage, Progress log) throws Exception {
     now = now.plusSeconds(1);
     Backups.Wish wish = new Backups.Wish(new StorageId(storage), "", 0);
-    return at.storages().path(guests.backups().take(vmid, wish, now, log));
+    return wiring.storages.path(guests.backups().take(vmid, wish, now, log));
   }
 
   Path backUp(VmId vmid) throws Exception {

@@ -66,7 +66,7 @@ class BackupsTest {
 
   private Path disk(VmId vmid, String key) throws IOException {
     String value = node.guests.config(vmid).get(key).orElseThrow();
-    return node.at().storages().path(VolumeId.parse(value.split(",", 2)[0]));
+    return node.wiring().storages.path(VolumeId.parse(value.split(",", 2)[0]));
   }
 
   private static void io(Path disk, String format, String command) throws Exception {
@@ -231,7 +231,7 @@ class BackupsTest {
   @Test
   void theNextDaemonLetsGoOfWhatOneThatDiedWasSaving() throws Exception {
     Path disk = disk(VM, "scsi0");
-    StorageDaemon left = StorageDaemon.start(node.at().settings().run());
+    StorageDaemon left = StorageDaemon.start(node.wiring().settings.run());
     left.blocks()
         .add(
             Map.of(
@@ -247,7 +247,7 @@ class BackupsTest {
     assertThat(Program.run(write, Duration.ofSeconds(20)).errors()).contains("lock");
     node.guests.adopt((vmid, what) -> {});
     io(disk, "qcow2", "write 0 512");
-    assertThat(node.at().settings().run()).isEmptyDirectory();
+    assertThat(node.wiring().settings.run()).isEmptyDirectory();
   }
 
   @Test

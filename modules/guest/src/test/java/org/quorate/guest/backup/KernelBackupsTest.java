@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
-import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
@@ -58,20 +57,21 @@ class KernelBackupsTest {
     VmId vm = new VmId(900_136);
     node.guests.create(vm, Map.of("scsi0", "san:0.003"), Progress.SILENT);
     try {
-      node.at.storages().activate(node.volume(vm, "scsi0"));
+      node.wiring.storages.activate(node.volume(vm, "scsi0"));
       node.io(vm, "scsi0", "write -P 7 1M 64k");
       Path archive = node.backUp(vm);
       assertThat(node.file(vm, "scsi0")).doesNotExist();
       node.restore(archive, vm);
       Path device = node.file(vm, "scsi0");
       assertThat(device).doesNotExist();
-      Volume volume = node.at.storages().find(node.volume(vm, "scsi0")).orElseThrow();
+      Volume volume = node.wiring.storages.find(node.volume(vm, "scsi0")).orElseThrow();
       try (var open =
-          new PointInTimeDisks(node.at, vm, List.of(new Disk("scsi0", volume, true)), false)) {
+          node.wiring.pointInTimeDisksFactory.create(
+              vm, List.of(new Disk("scsi0", volume, true)), false)) {
         assertThat(device).exists();
       }
       assertThat(device).doesNotExist();
-      node.at.storages().activate(volume.id());
+      node.wiring.storages.activate(volume.id());
       node.io(vm, "scsi0", "read -P 7 1M 64k");
     } finally {
       node.guests.destroy(vm, false, true, Progress.SILENT);
@@ -90,9 +90,9 @@ class KernelBackupsTest {
       node.guests.snapshots().take(vm, "first", "", Progress.SILENT);
       node.restore(node.backUp(vm), vm);
       node.guests.snapshots().take(vm, "first", "", Progress.SILENT);
-      node.at.storages().activate(node.volume(vm, "efidisk0"));
+      node.wiring.storages.activate(node.volume(vm, "efidisk0"));
       node.io(vm, "efidisk0", "read -P 7 0 64k");
-      assertThat(node.at.storages().list(node.volume(vm, "scsi1").storage()))
+      assertThat(node.wiring.storages.list(node.volume(vm, "scsi1").storage()))
           .filteredOn(volume -> volume.id().owner().filter(vm::equals).isPresent())
           .hasSize(2);
     } finally {

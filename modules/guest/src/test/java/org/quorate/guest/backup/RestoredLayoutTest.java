@@ -26,7 +26,7 @@ class RestoredLayoutTest {
     BackupNode node = new BackupNode(dir);
     node.guests.create(VM, Map.of("memory", "16", "scsi0", "store:0.001"), Progress.SILENT);
     VmConfig config = node.guests.config(VM).with("meta", "creation-qemu=" + version + ",ctime=1");
-    node.at.store().write(VM, option == null ? config : config.with(Layout.KEY, option));
+    node.wiring.store.write(VM, option == null ? config : config.with(Layout.KEY, option));
     Path archive = node.backUp(VM);
     node.restore(archive, VM);
     Restores.Wish unique = new Restores.Wish(Optional.empty(), false, true);

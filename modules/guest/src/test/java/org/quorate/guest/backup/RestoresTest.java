@@ -130,7 +130,7 @@ class RestoresTest {
     String text = node.guests.config(VM).text();
     String snapshot = "\n[s1]\n" + text + "vmstate: store:900132/vm-900132-state-s1.raw\n";
     byte[] config = (text + "parent: s1\n" + snapshot).getBytes(StandardCharsets.UTF_8);
-    node.at.store().write(VM, VmConfig.parse(config));
+    node.wiring.store.write(VM, VmConfig.parse(config));
     node.restore(node.backUp(VM), VM);
     assertThat(node.guests.config(VM).text()).doesNotContain("[s1]", "parent", "unused");
     assertThat(node.files(VM)).containsExactly("vm-900132-disk-1.qcow2", "vm-900132-disk-2.qcow2");
@@ -143,11 +143,8 @@ class RestoresTest {
   void aDiskThatIsNotInTheBackupSurvivesInAnySlot() throws Exception {
     Path archive = node.backUp(VM);
     VmConfig config = node.guests.config(VM);
-    node.at
-        .store()
-        .write(
-            VM,
-            config.with("scsi0", node.option(VM, "scsi1")).with("scsi1", node.option(VM, "scsi0")));
+    node.wiring.store.write(
+        VM, config.with("scsi0", node.option(VM, "scsi1")).with("scsi1", node.option(VM, "scsi0")));
     assertThat(node.restore(archive, VM).warnings).isEmpty();
     node.io(VM, "scsi0", "read -P 0x41 1M 64k");
     node.io(VM, "scsi1", "read -P 0x42 1M 64k");
@@ -184,7 +181,7 @@ class RestoresTest {
   void savedMemoryIsNotHandedToTheRestoredGuest() throws Exception {
     VmConfig hibernated =
         node.guests.config(VM).with("vmstate", "store:900132/vm-900132-state-suspend.raw");
-    node.at.store().write(VM, hibernated);
+    node.wiring.store.write(VM, hibernated);
     node.restore(node.backUp(VM), COPY);
     assertThat(node.guests.config(COPY).get("vmstate")).isEmpty();
   }

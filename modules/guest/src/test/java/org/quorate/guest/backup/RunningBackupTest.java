@@ -79,13 +79,13 @@ class RunningBackupTest {
   }
 
   private PointInTimeDisks open() throws Exception {
-    return new PointInTimeDisks(node.at, VM, disks(), false);
+    return node.wiring.pointInTimeDisksFactory.create(VM, disks(), false);
   }
 
   private List<Disk> disks() throws IOException {
     List<Disk> disks = new ArrayList<>();
     for (Drive drive : Drive.in(node.guests.config(VM).values())) {
-      Volume volume = node.at.storages().find(drive.volume().orElseThrow()).orElseThrow();
+      Volume volume = node.wiring.storages.find(drive.volume().orElseThrow()).orElseThrow();
       disks.add(new Disk(drive.key(), volume, drive.bus().isGuests()));
     }
     return disks;
@@ -138,7 +138,7 @@ class RunningBackupTest {
     create(Map.of("scsi0", "store:0.004," + options, "scsi1", "store:0.004"));
     node.io(VM, "scsi0", "write -P 1 0 1M");
     node.guests.start(VM, false, Progress.SILENT);
-    Blocks blocks = node.at.blocks(VM);
+    Blocks blocks = node.wiring.processes.blocks(VM);
     var nodes = blocks.nodes();
     var top = blocks.top("scsi0");
     if (options.startsWith("snapshot")) {
@@ -157,7 +157,7 @@ class RunningBackupTest {
   void aFilterThatAnEarlierReleaseLeftOnASnapshotDriveIsRemoved() throws Exception {
     create(Map.of("scsi0", "store:0.004,snapshot=1"));
     node.guests.start(VM, false, Progress.SILENT);
-    Blocks blocks = node.at.blocks(VM);
+    Blocks blocks = node.wiring.processes.blocks(VM);
     String overlay = blocks.top("scsi0").orElseThrow();
     blocks.add(
         Map.of("driver", "null-co", "node-name", "moment-old-scsi0", "size", blocks.size(overlay)));
@@ -257,7 +257,7 @@ class RunningBackupTest {
             "tpmstate0", "store:1,version=v2.0",
             "ide2", "store:cloudinit"));
     node.guests.start(VM, false, Progress.SILENT);
-    try (ScriptedAgent agent = new ScriptedAgent(Path.of(node.at.files().agent(VM)))) {
+    try (ScriptedAgent agent = new ScriptedAgent(Path.of(node.wiring.runFiles.agent(VM)))) {
       node.restore(node.backUp(VM), COPY);
       assertThat(agent.commands).containsExactly("freeze", "thaw");
     }

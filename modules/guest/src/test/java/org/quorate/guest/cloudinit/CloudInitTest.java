@@ -30,7 +30,7 @@ class CloudInitTest {
     assertThat(cloudInit.text(VM, "network")).contains("version");
     assertThatThrownBy(() -> cloudInit.text(VM, "vendor")).isInstanceOf(InvalidInput.class);
     Files.createDirectories(dir.resolve("run/qemu-server"));
-    new CloudInit(node.at()).note(VM, node.guests.config(VM));
+    node.wiring().cloudInit.note(VM, node.guests.config(VM));
     node.guests.set(VM, ConfigChange.set(Map.of("ciuser", "admin")), Progress.SILENT);
     assertThat(cloudInit.rows(VM))
         .contains(

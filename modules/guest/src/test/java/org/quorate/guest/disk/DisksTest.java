@@ -170,8 +170,8 @@ class DisksTest {
     String text = Files.readString(node.file(VM));
     Files.writeString(node.file(VM), text.replace("size=11M", "size=1G"));
     Volume lost =
-        node.at()
-            .storages()
+        node.wiring()
+            .storages
             .allocate(new StorageId("other"), VM, DiskFormat.RAW, DiskSize.parse("1M"));
     node.guests.imports().rescan(VM, false, Progress.SILENT);
     assertThat(option("scsi0")).endsWith("size=11M");

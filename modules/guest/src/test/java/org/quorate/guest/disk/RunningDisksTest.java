@@ -107,7 +107,7 @@ class RunningDisksTest {
   private void read(String disk, String what) throws Exception {
     VolumeId volume =
         VolumeId.parse(node.guests.config(VM).get(disk).orElseThrow().split(",", 2)[0]);
-    String path = node.at().storages().path(volume).toString();
+    String path = node.wiring().storages.path(volume).toString();
     String format = path.replaceFirst(".*\\.", "");
     Program.Result read =
         Program.run(
@@ -153,12 +153,14 @@ class RunningDisksTest {
     for (int again = 0; again < 20; again++) {
       VmConfig config = node.guests.config(VM);
       Drive drive = Drive.of("virtio1", config.get("virtio1").orElseThrow()).orElseThrow();
-      Volume old = node.at().storages().find(drive.volume().orElseThrow()).orElseThrow();
-      try (NewDisks made = NewDisks.of(node.at(), VM)) {
-        new DiskMove(node.at(), VM, drive, Progress.SILENT)
+      Volume old = node.wiring().storages.find(drive.volume().orElseThrow()).orElseThrow();
+      try (NewDisks made = node.wiring().newDisksFactory.of(VM)) {
+        node.wiring()
+            .diskMoveFactory
+            .create(VM, drive, Progress.SILENT)
             .copy(old, new StorageId("other"), Optional.empty(), 0, made);
       }
-      DiskMove.endLeftOver(node.at(), VM, told -> {});
+      node.wiring().diskMoveFactory.endLeftOver(VM, told -> {});
     }
 
     assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
@@ -206,7 +208,7 @@ class RunningDisksTest {
   }
 
   private void anErrorThatQemuForgotIsMetAgain(Path copy) throws Exception {
-    Blocks blocks = node.at().blocks(VM);
+    Blocks blocks = node.wiring().processes.blocks(VM);
     blocks.start(
         "full",
         "drive-mirror",
@@ -249,9 +251,9 @@ class RunningDisksTest {
       assertThat(node.guests.config(VM).get("lock")).isEmpty();
       read("scsi0", "-P 5 1M 1M");
     }
-    assertThat(node.at().storages().find(memory)).isPresent();
+    assertThat(node.wiring().storages.find(memory)).isPresent();
     node.guests.snapshots().delete(VM, "awake", false, Progress.SILENT);
-    assertThat(node.at().storages().find(memory)).isEmpty();
+    assertThat(node.wiring().storages.find(memory)).isEmpty();
     assertThat(node.guests.config(VM).get("unused0")).isEmpty();
   }
 
@@ -262,20 +264,20 @@ class RunningDisksTest {
       write("scsi0", "-P 5 1M 1M");
       VmConfig config = node.guests.config(VM);
       Drive drive = Drive.of("scsi0", config.get("scsi0").orElseThrow()).orElseThrow();
-      Volume old = node.at().storages().find(drive.volume().orElseThrow()).orElseThrow();
-      DiskMove move = new DiskMove(node.at(), VM, drive, Progress.SILENT);
-      NewDisks made = NewDisks.of(node.at(), VM);
+      Volume old = node.wiring().storages.find(drive.volume().orElseThrow()).orElseThrow();
+      DiskMove move = node.wiring().diskMoveFactory.create(VM, drive, Progress.SILENT);
+      NewDisks made = node.wiring().newDisksFactory.of(VM);
       Volume copy = move.copy(old, new StorageId("other"), Optional.empty(), 1 << 30, made);
       made.close();
       write("scsi0", "-P 6 3M 1M");
       if (named) {
         String value = drive.allocated(copy.id(), copy.size()).toString();
-        node.at().store().write(VM, config.with("scsi0", value));
+        node.wiring().store.write(VM, config.with("scsi0", value));
       }
       List<String> told = new ArrayList<>();
-      DiskMove.endLeftOver(node.at(), VM, told::add);
+      node.wiring().diskMoveFactory.endLeftOver(VM, told::add);
       assertThat(told).singleElement().asString().endsWith(named ? "is done" : "is given up");
-      assertThat(node.at().storages().find(copy.id()).isPresent()).isEqualTo(named);
+      assertThat(node.wiring().storages.find(copy.id()).isPresent()).isEqualTo(named);
       write("scsi0", "-P 7 4M 1M");
       read("scsi0", "-P 6 3M 1M");
       read("scsi0", "-P 7 4M 1M");
@@ -284,23 +286,27 @@ class RunningDisksTest {
 
   @Test
   void theNextDaemonLetsAGuestGoOnThatStoodStillForAMomentAndNoneThatWasPaused() throws Exception {
-    node.at()
+    node.wiring()
+        .processes
         .blocks(VM)
         .whileStill(
             () -> {
               assertThat(state()).isEqualTo("paused");
-              node.at().blocks(VM).endStill();
+              node.wiring().processes.blocks(VM).endStill();
               assertThat(state()).isEqualTo("running");
             });
     node.guests.machines().pause(VM, true, false);
-    node.at().blocks(VM).whileStill(() -> {});
-    node.at().blocks(VM).endStill();
+    node.wiring().processes.blocks(VM).whileStill(() -> {});
+    node.wiring().processes.blocks(VM).endStill();
     assertThat(state()).isEqualTo("paused");
   }
 
   @Test
   void aGuestThatIsPausedWhileItStandsStillStaysSo() throws Exception {
-    node.at().blocks(VM).whileStill(() -> node.guests.machines().pause(VM, true, false));
+    node.wiring()
+        .processes
+        .blocks(VM)
+        .whileStill(() -> node.guests.machines().pause(VM, true, false));
     assertThat(state()).isEqualTo("paused");
   }
 
@@ -312,19 +318,23 @@ class RunningDisksTest {
   void aCopyThatFellBehindAfterItWasNamedIsNotTheDisk() throws Exception {
     VmConfig config = node.guests.config(VM);
     Drive drive = Drive.of("scsi0", config.get("scsi0").orElseThrow()).orElseThrow();
-    Volume old = node.at().storages().find(drive.volume().orElseThrow()).orElseThrow();
-    try (NewDisks made = NewDisks.of(node.at(), VM)) {
+    Volume old = node.wiring().storages.find(drive.volume().orElseThrow()).orElseThrow();
+    try (NewDisks made = node.wiring().newDisksFactory.of(VM)) {
       Volume copy =
-          new DiskMove(node.at(), VM, drive, Progress.SILENT)
+          node.wiring()
+              .diskMoveFactory
+              .create(VM, drive, Progress.SILENT)
               .copy(old, new StorageId("other"), Optional.empty(), 0, made);
-      node.at()
-          .store()
+      node.wiring()
+          .store
           .write(VM, GuestDisks.withUnused(Disks.renamed(config, old.id(), copy), old.id()));
     }
-    node.at().blocks(VM).execute("job-cancel", Map.of("id", "move-scsi0"));
+    node.wiring().processes.blocks(VM).execute("job-cancel", Map.of("id", "move-scsi0"));
     write("scsi0", "-P 6 3M 1M");
 
-    await().ignoreExceptions().untilAsserted(() -> DiskMove.endLeftOver(node.at(), VM, told -> {}));
+    await()
+        .ignoreExceptions()
+        .untilAsserted(() -> node.wiring().diskMoveFactory.endLeftOver(VM, told -> {}));
 
     assertThat(node.guests.config(VM).text()).isEqualTo(config.text());
     assertThat(dir.resolve("other/images")).isEmptyDirectory();
@@ -348,7 +358,8 @@ class RunningDisksTest {
     node.guests.snapshots().take(VM, "second", "", Progress.SILENT);
     assertThatThrownBy(
             () ->
-                new DiskSnapshots(node.at())
+                node.wiring()
+                    .diskSnapshots
                     .take(VM, DiskSnapshots.disks(node.guests.config(VM).values()), "first"))
         .hasMessageContaining("first");
     node.guests.snapshots().delete(VM, "second", false, Progress.SILENT);
@@ -373,10 +384,10 @@ class RunningDisksTest {
     }
     // Nothing is kept of one disk when the other one cannot be.
     SortedMap<String, VolumeId> disks = DiskSnapshots.disks(node.guests.config(VM).values());
-    node.at().storages().snapshots(disks.get("virtio1")).orElseThrow().delete("first");
-    assertThatThrownBy(() -> new DiskSnapshots(node.at()).take(VM, disks, "first"))
+    node.wiring().storages.snapshots(disks.get("virtio1")).orElseThrow().delete("first");
+    assertThatThrownBy(() -> node.wiring().diskSnapshots.take(VM, disks, "first"))
         .hasMessageContaining("first");
-    assertThat(node.at().storages().snapshots(disks.get("virtio1")).orElseThrow().has("first"))
+    assertThat(node.wiring().storages.snapshots(disks.get("virtio1")).orElseThrow().has("first"))
         .isFalse();
     assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
 

@@ -82,7 +82,7 @@ class ImportFromTest {
         "-F",
         format,
         expected,
-        node.at().storages().path(volume));
+        node.wiring().storages.path(volume));
   }
 
   @Test
@@ -221,7 +221,7 @@ class ImportFromTest {
   private void assertUploadRefused(Content content, String name, Path file, String why)
       throws Exception {
     try (Receiving upload =
-        node.at().storages().files(new StorageId("store")).receive(content, name)) {
+        node.wiring().storages.files(new StorageId("store")).receive(content, name)) {
       Files.copy(file, upload.out());
       assertThatThrownBy(upload::keep, name).hasMessageContaining(why);
       assertThat(upload.replaces()).isFalse();
@@ -434,7 +434,7 @@ class ImportFromTest {
   @Test
   void aTemplateIsLockedWhileItsDiskIsCopied() throws Exception {
     Map<String, String> drive = fromATemplate();
-    GuestLocks locks = node.at().locks();
+    GuestLocks locks = node.wiring().locks;
     node.guests.create(VM, drive, beforeTheCopy(() -> assertThat(locks.holder(OTHER)).isPresent()));
     assertCopyOf(raw, "scsi0");
     assertThat(locks.holder(OTHER)).isEmpty();

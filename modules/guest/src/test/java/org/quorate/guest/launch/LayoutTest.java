@@ -100,7 +100,7 @@ class LayoutTest extends TwoNodes {
     source.start(VM, false, progress);
     assertThat(hasStandardBuses(source)).isFalse();
     var values = new TreeMap<>(source.config(VM).values());
-    Clones.renew(new StoppedGuests(dir.resolve("clone")).at(), values);
+    Clones.renew(new StoppedGuests(dir.resolve("clone")).wiring().settings, values);
     assertThat(Layout.of(values)).isEqualTo(Layout.LEGACY);
   }
 

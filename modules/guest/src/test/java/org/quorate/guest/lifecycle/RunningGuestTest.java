@@ -26,10 +26,11 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.LocalLocks;
+import org.quorate.guest.Quorum;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.agent.AgentChannel;
-import org.quorate.guest.edit.GuestEdit;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -224,7 +225,8 @@ class RunningGuestTest {
     guests.start(VM, false, Progress.SILENT);
     GuestSettings settings = TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run2"));
     Storages storages = new Storages(dir.resolve("pve/storage.cfg"), NODE);
-    Workplace at = Workplace.of(settings, storages);
+    GuestWiring wiring =
+        new GuestWiring(settings, storages, Cluster.ALONE, Quorum.of(Cluster.ALONE::quorate));
     List<String> log = new ArrayList<>();
     Progress progress =
         new Progress() {
@@ -240,7 +242,7 @@ class RunningGuestTest {
         };
     // A file system's server would know the lock, this node's kernel would not.
     Path none = Files.createFile(dir.resolve("locks"));
-    GuestStart another = new GuestStart(at, new GuestEdit(at), new LocalLocks(none));
+    GuestStart another = wiring.guestStart(new LocalLocks(none));
     assertThatThrownBy(
             () -> another.start(VM, false, false, StartOverrides.NOTHING, () -> {}, progress))
         .hasMessageContaining("lock");
@@ -248,8 +250,8 @@ class RunningGuestTest {
     another.start(VM, false, true, StartOverrides.NOTHING, () -> {}, progress).kill();
     assertThat(log).last().asString().contains("proven gone").contains("without image locks");
 
-    GuestStart real = new GuestStart(at, new GuestEdit(at), new LocalLocks(Path.of("/proc/locks")));
-    await().until(() -> at.process(VM).isEmpty());
+    GuestStart real = wiring.guestStart;
+    await().until(() -> wiring.processes.find(VM).isEmpty());
     assertThatThrownBy(
             () -> real.start(VM, false, true, StartOverrides.NOTHING, () -> {}, progress))
         .as("a process of this node holds it: it is alive")
@@ -306,12 +308,13 @@ class RunningGuestTest {
         ConfigChange.set(
             Map.of("tpmstate0", "store:1,version=v2.0", "ivshmem", "size=1,name=last-step")),
         Progress.SILENT);
-    Workplace at =
-        Workplace.of(
+    GuestWiring wiring =
+        new GuestWiring(
             TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run")),
-            new Storages(dir.resolve("pve/storage.cfg"), NODE));
-    GuestStart start =
-        new GuestStart(at, new GuestEdit(at), new LocalLocks(Path.of("/proc/locks")));
+            new Storages(dir.resolve("pve/storage.cfg"), NODE),
+            Cluster.ALONE,
+            Quorum.of(Cluster.ALONE::quorate));
+    GuestStart start = wiring.guestStart;
     GuestStart.Check no =
         () -> {
           assertThat(dir.resolve("run/qemu-server/100.swtpm.pid")).exists();

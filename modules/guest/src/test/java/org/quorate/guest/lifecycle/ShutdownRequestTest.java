@@ -55,7 +55,7 @@ class ShutdownRequestTest {
   }
 
   private ScriptedAgent agent() throws IOException {
-    return new ScriptedAgent(Path.of(node.at().files().agent(VM)));
+    return new ScriptedAgent(Path.of(node.wiring().runFiles.agent(VM)));
   }
 
   private boolean shutdown() throws Exception {
@@ -63,7 +63,7 @@ class ShutdownRequestTest {
   }
 
   private QemuProcess qemu() throws IOException {
-    return node.at().process(VM).orElseThrow();
+    return node.wiring().processes.find(VM).orElseThrow();
   }
 
   @Test

@@ -24,7 +24,6 @@ import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.qemu.HugePages;
 import org.quorate.guest.start.HostMemory;
 import org.quorate.guest.start.StartObstacle;
-import org.quorate.guest.volume.CdImages;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -159,7 +158,7 @@ class StartCheckTest {
         });
     assertThat(log)
         .anyMatch(line -> line.startsWith("WARN: " + drive + ": the CD image is ejected"));
-    assertThat(new CdImages(node.at()).unused(VM, node.guests.config(VM))).containsExactly(drive);
+    assertThat(node.wiring().cdImages.unused(VM, node.guests.config(VM))).containsExactly(drive);
     node.guests.set(VM, ConfigChange.set(Map.of("virtio1", "store:0.001")), Progress.SILENT);
     assertThat(node.guests.config(VM).pending().isEmpty()).isTrue();
     assertThat(node.guests.config(VM).get(drive)).contains(image);
@@ -174,7 +173,7 @@ class StartCheckTest {
     assertThat(hook.toFile().setExecutable(true)).isTrue();
     configure("ide2: store:iso/a.iso,media=cdrom;hookscript: store:snippets/hook");
     node.guests.start(VM, false, Progress.SILENT);
-    assertThat(new CdImages(node.at()).unused(VM, node.guests.config(VM))).isEmpty();
+    assertThat(node.wiring().cdImages.unused(VM, node.guests.config(VM))).isEmpty();
     assertThat(image).as("the script ran once").hasSize(4096);
   }
 

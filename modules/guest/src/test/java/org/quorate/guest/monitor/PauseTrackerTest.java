@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.BootSector;
 import org.quorate.guest.Quorum;
 import org.quorate.guest.StoppedGuests;
-import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
@@ -164,8 +163,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
   @Test
   void aNodeWithoutQuorumResumesNothing() throws Exception {
     pausedByAFailedWrite();
-    var unused =
-        new Guests(node.at(), Cluster.ALONE, Quorum.of(() -> false)).standstills().poll(this);
+    var unused = new Guests(node.wiring(Quorum.of(() -> false))).standstills().poll(this);
     assertThat(asked()).isEqualTo("io-error");
     awaitState("");
   }
@@ -174,7 +172,8 @@ class PauseTrackerTest implements PauseTracker.Listener {
   void itStaysPausedWhileABackupFixesItsPointInTime() throws Exception {
     pausedByAFailedWrite();
     Files.writeString(node.file(VM), "lock: backup\n", StandardOpenOption.APPEND);
-    node.at()
+    node.wiring()
+        .processes
         .blocks(VM)
         .whileStill(
             () -> {

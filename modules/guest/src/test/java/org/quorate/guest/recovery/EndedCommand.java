@@ -15,12 +15,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.StoppedGuests;
-import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Progress;
@@ -182,11 +180,33 @@ record EndedCommand(String name, Work before, Work work) {
 
     /** Does what a daemon does that begins. */
     void begin(RecoveryListener findings) throws Exception {
-      Workplace at = node.at();
-      new OrphanedAllocations(at, Cluster.ALONE, findings).look();
-      Snapshots snapshots = new Snapshots(at, new GuestStop(at));
+      GuestWiring wiring = node.wiring();
+      new OrphanedAllocations(
+              wiring.settings,
+              wiring.store,
+              wiring.storages,
+              wiring.locks,
+              wiring.processes,
+              wiring.allocationLocks,
+              wiring.allocations,
+              wiring.reassignment,
+              wiring.diskMoveFactory,
+              Cluster.ALONE,
+              findings)
+          .look();
+      Snapshots snapshots =
+          new Snapshots(
+              wiring.store,
+              wiring.storages,
+              wiring.locker,
+              wiring.processes,
+              wiring.hibernation,
+              wiring.diskSnapshots,
+              wiring.newDisksFactory,
+              wiring.guestStop);
       InterruptedChanges begun =
-          new InterruptedChanges(at, Cluster.ALONE, snapshots, new Clones(at), findings);
+          new InterruptedChanges(
+              wiring.store, wiring.locks, Cluster.ALONE, snapshots, wiring.clones, findings);
       for (VmId vmid : node.guests.everywhere().keySet()) {
         begun.find(vmid, node.guests.config(vmid));
       }
@@ -196,7 +216,7 @@ record EndedCommand(String name, Work before, Work work) {
       for (VmId vmid : node.guests.everywhere().keySet()) {
         assertThat(node.guests.config(vmid).get("smbios1")).as(place + ", " + vmid).isPresent();
       }
-      assertThat(node.at().makings().all()).isEmpty();
+      assertThat(node.wiring().allocations.all()).isEmpty();
     }
 
     /** Gives the command; why it failed. */
@@ -258,7 +278,7 @@ record EndedCommand(String name, Work before, Work work) {
 
     private void requireSnapshots(VolumeId volume, VmConfig config, String when) throws Exception {
       if (!running && command.name().matches("snapshot|rollback|delsnapshot")) {
-        VolumeSnapshots snapshots = node.at().storages().snapshots(volume).orElseThrow();
+        VolumeSnapshots snapshots = node.wiring().storages.snapshots(volume).orElseThrow();
         assertThat(snapshots.has("kept")).as(when).isEqualTo(config.snapshots().contains("kept"));
         assertThat(snapshots.has("before.rollback")).as(when).isFalse();
       }
@@ -277,7 +297,7 @@ record EndedCommand(String name, Work before, Work work) {
         assertThat(node.guests.status(VM).run().orElseThrow().qmpStatus())
             .as(when)
             .isEqualTo("running");
-        assertThat(node.at().blocks(VM).jobs()).as(when).isEmpty();
+        assertThat(node.wiring().processes.blocks(VM).jobs()).as(when).isEmpty();
       } else {
         assertThat(files("run"))
             .as(when)

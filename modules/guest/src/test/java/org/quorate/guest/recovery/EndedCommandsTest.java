@@ -54,8 +54,8 @@ class EndedCommandsTest {
     node.create(VM, Map.of("scsi0", "store:0.01,format=qcow2", "ide2", "store:cloudinit"));
     Backups.Wish wish = new Backups.Wish(new StorageId("store"), "zstd", 0);
     archive =
-        node.at()
-            .storages()
+        node.wiring()
+            .storages
             .path(node.guests.backups().take(VM, wish, LocalDateTime.now(), Progress.SILENT));
   }
 

@@ -15,7 +15,7 @@ import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.PendingAllocations.Making;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -28,21 +28,33 @@ class OrphanedAllocationsTest {
 
   @TempDir Path dir;
   private StoppedGuests node;
-  private Workplace at;
+  private GuestWiring wiring;
   private final List<String> told = new ArrayList<>();
 
   /** The note and the disk of a clone whose daemon died. */
   @BeforeEach
   void aCloneThatWasBegun() throws Exception {
     node = new StoppedGuests(dir);
-    at = node.at();
+    wiring = node.wiring();
     node.create(VM, Map.of("scsi0", "store:0.01"));
     node.create(NEW, Map.of("scsi0", "store:0.01"));
-    at.makings().write("one", new Making(true, NEW, VM, List.of(DISK)));
+    wiring.allocations.write("one", new Making(true, NEW, VM, List.of(DISK)));
   }
 
   private void look() throws Exception {
-    new OrphanedAllocations(at, Cluster.ALONE, (vmid, what) -> told.add(what)).look();
+    new OrphanedAllocations(
+            wiring.settings,
+            wiring.store,
+            wiring.storages,
+            wiring.locks,
+            wiring.processes,
+            wiring.allocationLocks,
+            wiring.allocations,
+            wiring.reassignment,
+            wiring.diskMoveFactory,
+            Cluster.ALONE,
+            (vmid, what) -> told.add(what))
+        .look();
   }
 
   private boolean isThere() {
@@ -56,13 +68,13 @@ class OrphanedAllocationsTest {
     assertThat(node.guests.config(NEW).text()).isEqualTo(before.text());
     assertThat(isThere()).isTrue();
     assertThat(told).isEmpty();
-    assertThat(at.makings().all()).isEmpty();
+    assertThat(wiring.allocations.all()).isEmpty();
   }
 
   @Test
   void aDiskThatAnotherGuestNamesStays() throws Exception {
-    at.store().write(NEW, VmConfig.empty().with("lock", "clone"));
-    at.store().write(VM, node.guests.config(VM).with("scsi1", DISK + ",size=11M"));
+    wiring.store.write(NEW, VmConfig.empty().with("lock", "clone"));
+    wiring.store.write(VM, node.guests.config(VM).with("scsi1", DISK + ",size=11M"));
     look();
     assertThat(isThere()).isTrue();
     assertThat(told).containsExactly("VM 900131, which was being made, was removed");
@@ -71,9 +83,9 @@ class OrphanedAllocationsTest {
 
   @Test
   void whatSomebodyIsMakingIsLeftAlone() throws Exception {
-    at.store().delete(NEW);
-    at.makings().remove("one");
-    NewDisks made = NewDisks.ofNew(at, NEW, "clone", VM);
+    wiring.store.delete(NEW);
+    wiring.allocations.remove("one");
+    NewDisks made = wiring.newDisksFactory.ofNew(NEW, "clone", VM);
     made.add(DISK);
     Thread other = Thread.ofPlatform().start(this::lookQuietly);
     other.join();
@@ -82,7 +94,7 @@ class OrphanedAllocationsTest {
     made.undo();
     assertThat(isThere()).isFalse();
     assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
-    assertThat(at.makings().all()).isEmpty();
+    assertThat(wiring.allocations.all()).isEmpty();
   }
 
   private void lookQuietly() {

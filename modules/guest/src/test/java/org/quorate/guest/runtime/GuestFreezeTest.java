@@ -44,8 +44,8 @@ class GuestFreezeTest {
     node = new StoppedGuests(dir);
     node.create(VM, Map.of("memory", "16", "agent", "1", "vmstatestorage", "store"));
     node.guests.start(VM, false, Progress.SILENT);
-    agent = new ScriptedAgent(Path.of(node.at().files().agent(VM)));
-    marker = Path.of(node.at().files().frozen(VM));
+    agent = new ScriptedAgent(Path.of(node.wiring().runFiles.agent(VM)));
+    marker = Path.of(node.wiring().runFiles.frozen(VM));
   }
 
   @AfterEach
@@ -56,7 +56,9 @@ class GuestFreezeTest {
 
   private void frozenFor(Duration timeout, Whole.Action work) throws Exception {
     var timeouts = new GuestFreeze.Timeouts(PATIENCE, timeout, Duration.ofMillis(50));
-    new GuestFreeze(node.at(), timeouts).during(VM, node.guests.config(VM), log, work);
+    new GuestFreeze(
+            node.wiring().settings, node.wiring().runFiles, node.wiring().processes, timeouts)
+        .during(VM, node.guests.config(VM), log, work);
   }
 
   private void awaitThawed() {
@@ -160,7 +162,7 @@ class GuestFreezeTest {
   @Test
   void aBackupInterruptedBeforeAnUpgradeIsThawedWithoutAMarker() throws Exception {
     agent.frozen = true;
-    node.at().store().write(VM, node.guests.config(VM).with("lock", "backup"));
+    node.wiring().store.write(VM, node.guests.config(VM).with("lock", "backup"));
     node.guests.adopt((vmid, what) -> {});
     awaitThawed();
   }

@@ -178,7 +178,7 @@ class SnapshotsTest {
     assertThatThrownBy(() -> rollback("first"))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("has no snapshot 'first'");
-    DiskSnapshots disks = new DiskSnapshots(node.at());
+    DiskSnapshots disks = node.wiring().diskSnapshots;
     DiskRollback rollback =
         new DiskRollback(disks, DiskSnapshots.disks(config().values()).values(), "first", false);
     assertThatThrownBy(() -> rollback.run(Progress.SILENT)).isInstanceOf(IOException.class);

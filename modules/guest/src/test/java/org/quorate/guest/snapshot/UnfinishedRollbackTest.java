@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.recovery.InterruptedChanges;
+import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -63,11 +63,11 @@ class UnfinishedRollbackTest {
   }
 
   private Path file(int disk) throws Exception {
-    return node.at().storages().path(volumes.get(disk));
+    return node.wiring().storages.path(volumes.get(disk));
   }
 
   private VolumeSnapshots snapshots(int disk) throws Exception {
-    return node.at().storages().snapshots(volumes.get(disk)).orElseThrow();
+    return node.wiring().storages.snapshots(volumes.get(disk)).orElseThrow();
   }
 
   private void fill(int pattern) throws Exception {
@@ -90,12 +90,12 @@ class UnfinishedRollbackTest {
   private void mark(String snapshot, String state) throws Exception {
     SortedMap<String, String> values = new TreeMap<>(config().snapshot(snapshot).orElseThrow());
     values.put("snapstate", state);
-    node.at().store().write(VM, config().withSnapshot(snapshot, values, ""));
+    node.wiring().store.write(VM, config().withSnapshot(snapshot, values, ""));
   }
 
   private void markBegun() throws Exception {
     mark("first", "rollback");
-    node.at().store().write(VM, config().with("lock", "rollback"));
+    node.wiring().store.write(VM, config().with("lock", "rollback"));
   }
 
   /** What a daemon leaves that is killed between the two disks. */
@@ -109,7 +109,12 @@ class UnfinishedRollbackTest {
   private void nextDaemon() throws Exception {
     InterruptedChanges begun =
         new InterruptedChanges(
-            node.at(), Cluster.ALONE, node.guests.snapshots(), node.guests.clones(), (v, t) -> {});
+            node.wiring().store,
+            node.wiring().locks,
+            Cluster.ALONE,
+            node.guests.snapshots(),
+            node.guests.clones(),
+            (v, t) -> {});
     assertThat(begun.find(VM, config())).isTrue();
     begun.look();
   }
@@ -120,7 +125,7 @@ class UnfinishedRollbackTest {
   }
 
   private void unlock() throws Exception {
-    node.at().store().write(VM, config().without("lock"));
+    node.wiring().store.write(VM, config().without("lock"));
   }
 
   @ParameterizedTest
@@ -189,8 +194,8 @@ class UnfinishedRollbackTest {
     mark("aa", state);
     VmConfig before = config();
     // The incomplete one comes first, by its name and in the file.
-    node.at()
-        .store()
+    node.wiring()
+        .store
         .write(
             VM,
             before
@@ -244,7 +249,7 @@ class UnfinishedRollbackTest {
   void aSnapshotOfRawAndQcow2DisksIsCloned() throws Exception {
     guest(QCOW2);
     for (VolumeId disk : DiskSnapshots.disks(node.guests.config(cloneFirst()).values()).values()) {
-      assertHolds(node.at().storages().path(disk), THEN, RANGE);
+      assertHolds(node.wiring().storages.path(disk), THEN, RANGE);
     }
   }
 
@@ -259,7 +264,7 @@ class UnfinishedRollbackTest {
     fill(THEN);
     VmConfig clone = node.guests.config(cloneFirst());
     assertThat(clone.get("scsi0").orElseThrow()).endsWith("size=12M");
-    assertHolds(node.at().storages().path(CopiedDisks.volume(clone, "scsi0")), NOW, RANGE);
+    assertHolds(node.wiring().storages.path(GuestDisks.volume(clone, "scsi0")), NOW, RANGE);
   }
 
   @Test

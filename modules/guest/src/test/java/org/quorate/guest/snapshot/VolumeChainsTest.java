@@ -41,13 +41,13 @@ class VolumeChainsTest {
   void aDiskWithOneSnapshotBehindIt() throws Exception {
     node = new StoppedGuests(dir);
     node.create(VM, Map.of("scsi0", "store:0.01,format=qcow2"));
-    top = node.at().storages().path(DISK);
+    top = node.wiring().storages.path(DISK);
     write(top, 1, "0 64k");
     Files.move(top, top.resolveSibling(MEMBER));
     run("qemu-img", "create", "-f", "qcow2", "-F", "qcow2", "-b", MEMBER, top.toString());
     write(top, 2, "1M 64k");
     VmConfig config = node.guests.config(VM);
-    node.at().store().write(VM, config.withSnapshot("first", new TreeMap<>(config.values()), ""));
+    node.wiring().store.write(VM, config.withSnapshot("first", new TreeMap<>(config.values()), ""));
   }
 
   private void assertRefused(String what, ThrowingCallable operation) throws Exception {
@@ -117,7 +117,7 @@ class VolumeChainsTest {
   void aMemberThatAnotherDiskReadsIsNotFreed() throws Exception {
     Path second = top.resolveSibling("vm-100-disk-1.qcow2");
     run("qemu-img", "create", "-f", "qcow2", "-F", "qcow2", "-b", MEMBER, second.toString());
-    node.at().storages().free(VolumeId.parse("store:100/vm-100-disk-1.qcow2"));
+    node.wiring().storages.free(VolumeId.parse("store:100/vm-100-disk-1.qcow2"));
     assertHolds(top, 1, "0 64k");
   }
 
@@ -125,7 +125,7 @@ class VolumeChainsTest {
   void qcow2OnLvmIsKnownByItsName() throws Exception {
     Files.writeString(
         dir.resolve("pve/storage.cfg"), "lvm: san\n\tvgname san\n", StandardOpenOption.APPEND);
-    VolumeChains chains = new VolumeChains(node.at().storages());
+    VolumeChains chains = new VolumeChains(node.wiring().storages);
     for (VolumeChains.Operation operation : VolumeChains.Operation.values()) {
       chains.require(operation, VolumeId.parse("san:vm-100-disk-0"));
       assertThatThrownBy(() -> chains.require(operation, VolumeId.parse("san:vm-100-disk-0.qcow2")))
@@ -139,7 +139,7 @@ class VolumeChainsTest {
     assertThatThrownBy(() -> node.create(OTHER, fresh)).hasMessageContaining("can only be raw");
 
     VmConfig config = VmConfig.empty().with("tpmstate0", DISK + ",version=v2.0");
-    node.at().store().write(VM, config);
+    node.wiring().store.write(VM, config);
     assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
         .hasMessageContaining("--format raw");
     assertHolds(top, 2, "1M 64k");

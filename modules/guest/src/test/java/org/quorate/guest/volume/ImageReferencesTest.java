@@ -57,7 +57,7 @@ class ImageReferencesTest {
 
   @AfterEach
   void noGuest() throws Exception {
-    var left = node.at().kill(VM);
+    var left = node.wiring().processes.kill(VM);
   }
 
   private static void run(Object... argv) throws Exception {
@@ -98,7 +98,7 @@ class ImageReferencesTest {
 
   private List<Path> openFiles() throws Exception {
     List<Path> open = new ArrayList<>();
-    long pid = node.at().process(VM).orElseThrow().pid();
+    long pid = node.wiring().processes.find(VM).orElseThrow().pid();
     try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + pid + "/fd"))) {
       for (Path descriptor : descriptors.toList()) {
         try {
@@ -137,7 +137,9 @@ class ImageReferencesTest {
     set("ide2", "none,media=cdrom");
     assertThat(openFiles()).doesNotContain(disk);
     set("virtio0", DISK + ",cache=writeback");
-    assertThat(Image.isShownAs(disk.toString(), node.at().blocks(VM).file("drive-virtio0")))
+    assertThat(
+            Image.isShownAs(
+                disk.toString(), node.wiring().processes.blocks(VM).file("drive-virtio0")))
         .as("an interrupted move still recognizes the disk")
         .isTrue();
     assertThat(openFiles()).contains(disk, base).doesNotContain(marker);
@@ -149,13 +151,13 @@ class ImageReferencesTest {
     overlayWithoutFormat();
     Files.delete(marker);
     configure("scsi0: " + DISK);
-    var storages = node.at().storages();
+    var storages = node.wiring().storages;
     var snapshots = storages.snapshots(VolumeId.parse(DISK)).orElseThrow();
     snapshots.take("one");
     snapshots.rollback("one");
     storages.grow(VolumeId.parse(DISK), new DiskSize(2 << 20), false);
     var volume = storages.find(VolumeId.parse(DISK)).orElseThrow();
-    try (DiskCopy.Source old = new DiskCopy(node.at()).open(volume, Optional.of("one"))) {
+    try (DiskCopy.Source old = node.wiring().diskCopy.open(volume, Optional.of("one"))) {
       assertThat(old.size().bytes()).isEqualTo(1 << 20);
     }
     snapshots.delete("one");
@@ -190,7 +192,7 @@ class ImageReferencesTest {
     wrong.put(List.of("../101/vm-101-disk-1.raw", "qcow2"), "declares the format 'qcow2'");
     wrong.put(List.of(marker.toString(), "raw"), "is no disk of its storage");
     wrong.put(List.of("json:{\"driver\":\"null-co\"}", "raw"), "is no disk of its storage");
-    var storages = node.at().storages();
+    var storages = node.wiring().storages;
     VolumeId id = VolumeId.parse(DISK);
     for (var one : wrong.entrySet()) {
       overlay(disk, one.getKey().get(0), one.getKey().get(1));
@@ -218,7 +220,7 @@ class ImageReferencesTest {
     run("qemu-img", "create", "-f", "qcow2", disk, "1M");
     configure("scsi0: " + DISK + ",format=raw");
     start();
-    try (var qmp = node.at().qmp(VM)) {
+    try (var qmp = node.wiring().processes.qmp(VM)) {
       var blocks = qmp.execute("query-block", Map.of(), Duration.ofSeconds(30));
       assertThat(blocks.findValuesAsString("drv")).containsExactly("qcow2");
     }
@@ -230,7 +232,7 @@ class ImageReferencesTest {
     configure("scsi0: " + DISK);
     node.guests.snapshots().take(VM, "one", "", Progress.SILENT);
     Files.delete(base);
-    var snapshots = node.at().storages().snapshots(VolumeId.parse(DISK)).orElseThrow();
+    var snapshots = node.wiring().storages.snapshots(VolumeId.parse(DISK)).orElseThrow();
     assertThat(snapshots.has("one")).isTrue();
     node.guests.snapshots().delete(VM, "one", false, Progress.SILENT);
     assertThat(snapshots.has("one")).isFalse();

@@ -25,7 +25,6 @@ import org.quorate.guest.TwoNodes;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.TargetStorages;
-import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.snapshot.DiskRollback;
 import org.quorate.guest.vm.KernelStoragesTest;
 import org.quorate.model.NodeName;
@@ -76,7 +75,7 @@ class KernelCopiesTest extends TwoNodes {
 
   private Path disk(NodeName node, VmId vmid, String key) throws Exception {
     VolumeId volume =
-        CopiedDisks.volume((node.equals(NODE1) ? source : destination).config(vmid), key);
+        GuestDisks.volume((node.equals(NODE1) ? source : destination).config(vmid), key);
     storagesOf(node).activate(volume);
     return storagesOf(node).path(volume);
   }
@@ -142,7 +141,7 @@ class KernelCopiesTest extends TwoNodes {
 
     VmConfig config = source.config(VM);
     VolumeSnapshots thin =
-        storagesOf(NODE1).snapshots(CopiedDisks.volume(config, "scsi0")).orElseThrow();
+        storagesOf(NODE1).snapshots(GuestDisks.volume(config, "scsi0")).orElseThrow();
     thin.take(DiskRollback.SAFETY);
     thin.rollback("first");
     SortedMap<String, String> begun = new TreeMap<>(config.snapshot("first").orElseThrow());

@@ -52,7 +52,7 @@ class ProtectionTest {
   }
 
   private VolumeId allocate() throws Exception {
-    return node.at().storages().allocate(STORE, VM, DiskFormat.RAW, new DiskSize(1 << 20)).id();
+    return node.wiring().storages.allocate(STORE, VM, DiskFormat.RAW, new DiskSize(1 << 20)).id();
   }
 
   @Test
@@ -101,9 +101,9 @@ class ProtectionTest {
                 new Reassignment.Place(VM, "scsi0", Optional.empty()),
                 new Reassignment.Place(taker, "scsi0", Optional.empty()),
                 Progress.SILENT));
-    assertRefused(() -> node.at().storages().requireFreeable(unreferenced));
+    assertRefused(() -> node.wiring().storages.requireFreeable(unreferenced));
     change(Map.of("protection", "0"), false);
-    node.at().storages().requireFreeable(unreferenced);
+    node.wiring().storages.requireFreeable(unreferenced);
   }
 
   @Test

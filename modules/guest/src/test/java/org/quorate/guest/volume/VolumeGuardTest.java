@@ -22,7 +22,6 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.edit.GuestEdit;
 import org.quorate.guest.files.PendingAllocations.Making;
-import org.quorate.guest.lifecycle.GuestRemoval;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.recovery.OrphanedAllocations;
 import org.quorate.model.Progress;
@@ -75,7 +74,7 @@ class VolumeGuardTest {
   }
 
   private void destroy(boolean unreferenced) throws Exception {
-    new GuestRemoval(node.at()).destroy(VM, unreferenced, false, () -> {}, Progress.SILENT);
+    node.wiring().guestRemoval.destroy(VM, unreferenced, false, () -> {}, Progress.SILENT);
   }
 
   private void move() throws Exception {
@@ -166,11 +165,23 @@ class VolumeGuardTest {
       }
       default -> {
         Files.writeString(node.file(VM), "memory: 16\n");
-        node.at()
-            .makings()
+        node.wiring()
+            .allocations
             .write("100.x", new Making(false, VM, VM, List.of(VolumeId.parse(DISK))));
-        new OrphanedAllocations(node.at(), Cluster.ALONE, (vmid, what) -> {}).look();
-        assertThat(node.at().makings().all()).isEmpty();
+        new OrphanedAllocations(
+                node.wiring().settings,
+                node.wiring().store,
+                node.wiring().storages,
+                node.wiring().locks,
+                node.wiring().processes,
+                node.wiring().allocationLocks,
+                node.wiring().allocations,
+                node.wiring().reassignment,
+                node.wiring().diskMoveFactory,
+                Cluster.ALONE,
+                (vmid, what) -> {})
+            .look();
+        assertThat(node.wiring().allocations.all()).isEmpty();
       }
     }
     assertThat(disk).exists();
@@ -253,7 +264,7 @@ class VolumeGuardTest {
   @Test
   void anAttachedDiskIsNotListedAsUnused() {
     VmConfig detached = VmConfig.empty().with("unused0", DISK);
-    GuestEdit edit = new GuestEdit(node.at());
+    GuestEdit edit = node.wiring().guestEdit;
     VmConfig attached = edit.with(VM, detached, "scsi1", DISK);
     assertThat(edit.with(VM, attached, "scsi1", DISK + ",backup=0").values())
         .containsOnlyKeys("scsi1");
@@ -262,7 +273,8 @@ class VolumeGuardTest {
   @Test
   void aBaseWithLinkedClonesIsNotResized() throws Exception {
     node.guests.clones().template(VM, Progress.SILENT);
-    var unused = node.at().storages().link(VolumeId.parse("alias:100/base-100-disk-0.raw"), OTHER);
+    var unused =
+        node.wiring().storages.link(VolumeId.parse("alias:100/base-100-disk-0.raw"), OTHER);
     assertThatThrownBy(
             () ->
                 node.guests
@@ -277,7 +289,7 @@ class VolumeGuardTest {
     Path image = stray("files/template/iso/data.img");
     stray("files/template/iso/cd.iso");
     append(node.file(OTHER), "scsi1: " + image + "\nide2: files:iso/cd.iso,media=cdrom");
-    DirectoryFiles files = node.at().storages().files(new StorageId("files"));
+    DirectoryFiles files = node.wiring().storages.files(new StorageId("files"));
 
     assertThatThrownBy(() -> files.delete(VolumeId.parse("files:iso/data.img")))
         .hasMessageContaining("scsi1 of VM 101");
@@ -293,7 +305,7 @@ class VolumeGuardTest {
     String name = "vzdump-qemu-100-2026_01_01-00_00_00.tar";
     Path archive = stray("store/dump/" + name);
     VolumeId id = VolumeId.parse("store:backup/" + name);
-    DirectoryFiles files = node.at().storages().files(id.storage());
+    DirectoryFiles files = node.wiring().storages.files(id.storage());
 
     assertThatThrownBy(() -> files.delete(id)).hasMessageContaining("lacks 'backup'");
     assertThatThrownBy(() -> files.keep(id, false)).hasMessageContaining("lacks 'backup'");

@@ -13,6 +13,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
@@ -23,7 +26,6 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.replication.source.ReplicatedDisks;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.snapshot.LostSnapshots;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestDisks;
@@ -38,14 +40,27 @@ import org.quorate.model.replication.GuestReplicas;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /** What must be so that a guest can run on another node: its disks, its devices and the CPU. */
 public final class MigrationPreconditions {
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages nodeStorages;
+  private final CdImages cdImages;
   private final Cluster cluster;
 
-  public MigrationPreconditions(Workplace at, Cluster cluster) {
-    this.at = at;
+  public MigrationPreconditions(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages nodeStorages,
+      CdImages cdImages,
+      Cluster cluster) {
+    this.settings = settings;
+    this.store = store;
+    this.nodeStorages = nodeStorages;
+    this.cdImages = cdImages;
+
     this.cluster = cluster;
   }
 
@@ -57,7 +72,7 @@ public final class MigrationPreconditions {
   public SortedMap<String, String> obstacles(VmId vmid, VmConfig config, NodeName target)
       throws IOException {
     SortedMap<String, String> found = new TreeMap<>();
-    StorageConfig storages = at.storages().config();
+    StorageConfig storages = nodeStorages.config();
     for (Drive drive : Drive.in(config.values())) {
       Optional<VolumeId> volume = drive.volume();
       if (volume.isPresent()) {
@@ -78,7 +93,7 @@ public final class MigrationPreconditions {
     ReplicatedDisks synced =
         found.isEmpty()
             ? ReplicatedDisks.NONE
-            : ReplicatedDisks.forMigration(at, vmid, config, target);
+            : ReplicatedDisks.forMigration(store, nodeStorages, vmid, config, target);
     if (!synced.disks().isEmpty()) {
       for (Drive drive : Drive.in(config.values())) {
         if (drive
@@ -112,9 +127,9 @@ public final class MigrationPreconditions {
     if (images.isEmpty()) {
       return images;
     }
-    NodeName owner = at.store().everywhere().get(vmid);
-    if (owner == null || owner.equals(at.settings().node())) {
-      return new CdImages(at).unused(vmid, config);
+    NodeName owner = store.everywhere().get(vmid);
+    if (owner == null || owner.equals(settings.node())) {
+      return cdImages.unused(vmid, config);
     }
     try {
       List<String> lacking = cluster.target(owner).obstacles(vmid, false);
@@ -126,12 +141,14 @@ public final class MigrationPreconditions {
   }
 
   private Optional<String> snapshotObstacle(VmConfig config) throws IOException {
-    return GuestReplicas.snapshotObstacle(at.store().catalogs().lookup().disks(config.text()));
+    return GuestReplicas.snapshotObstacle(store.catalogs().lookup().disks(config.text()));
   }
 
   /** Whether a migration to that node sends some of the guest's disks by syncing its replica. */
   public boolean syncsReplica(VmId vmid, VmConfig config, NodeName target) throws IOException {
-    return !ReplicatedDisks.forMigration(at, vmid, config, target).disks().isEmpty();
+    return !ReplicatedDisks.forMigration(store, nodeStorages, vmid, config, target)
+        .disks()
+        .isEmpty();
   }
 
   /** A replica shows the disks as they are, and not what is kept inside them. */
@@ -219,7 +236,7 @@ public final class MigrationPreconditions {
   private List<String> lacking(VmId vmid, NodeName target, boolean running) throws IOException {
     List<String> lacking = new ArrayList<>(cluster.target(target).obstacles(vmid, running));
     if (!lacking.isEmpty()) {
-      for (String key : new CdImages(at).unused(vmid, at.configOfAnyNode(vmid))) {
+      for (String key : cdImages.unused(vmid, store.requireOnAnyNode(vmid))) {
         lacking.removeIf(why -> why.startsWith(key + ": "));
       }
     }
@@ -250,7 +267,7 @@ public final class MigrationPreconditions {
   public SortedMap<String, Set<String>> cpuFlags() throws IOException {
     SortedMap<String, Set<String>> nodes = new TreeMap<>();
     nodes.put(
-        at.settings().node().value(),
+        settings.node().value(),
         CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))));
     for (NodeName node : others()) {
       try {
@@ -270,7 +287,7 @@ public final class MigrationPreconditions {
   /** The other nodes that are there. */
   public SortedSet<NodeName> others() {
     SortedSet<NodeName> others = new TreeSet<>(cluster.online());
-    others.remove(at.settings().node());
+    others.remove(settings.node());
     return others;
   }
 
@@ -278,7 +295,7 @@ public final class MigrationPreconditions {
   public List<Drive> localDrives(VmId vmid, VmConfig config) throws IOException {
     List<Drive> local = localDrives(config);
     if (local.stream().anyMatch(CdImages::isImage)) {
-      Set<String> unused = new CdImages(at).unused(vmid, config);
+      Set<String> unused = cdImages.unused(vmid, config);
       local.removeIf(drive -> unused.contains(drive.key()));
     }
     return local;
@@ -287,7 +304,7 @@ public final class MigrationPreconditions {
   /** The drives whose volumes only this node can reach. */
   public List<Drive> localDrives(VmConfig config) throws IOException {
     List<Drive> local = new ArrayList<>();
-    StorageConfig storages = at.storages().config();
+    StorageConfig storages = nodeStorages.config();
     for (Drive drive : Drive.in(config.values())) {
       boolean reachable =
           drive.volume().stream()
@@ -306,8 +323,9 @@ public final class MigrationPreconditions {
    */
   public void requireReachableDisks(VmId vmid, VmConfig config, NodeName target)
       throws IOException {
-    StorageConfig storages = at.storages().config();
-    ReplicatedDisks synced = ReplicatedDisks.forMigration(at, vmid, config, target);
+    StorageConfig storages = nodeStorages.config();
+    ReplicatedDisks synced =
+        ReplicatedDisks.forMigration(store, nodeStorages, vmid, config, target);
     Set<VolumeId> drives = new HashSet<>();
     if (!synced.disks().isEmpty()) {
       snapshotObstacle(config)
@@ -368,7 +386,7 @@ public final class MigrationPreconditions {
   public void check(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions terms)
       throws IOException {
     checkHere(vmid, target, ignoreLock, terms);
-    List<Drive> images = CdImages.in(at.config(vmid).values());
+    List<Drive> images = CdImages.in(store.require(vmid).values());
     if (!terms.localDisks()) {
       requireWelcome(vmid, target, why -> true);
     } else if (!images.isEmpty()) { // the disks are not there yet, but a CD image has to be
@@ -382,9 +400,9 @@ public final class MigrationPreconditions {
    */
   public void checkHere(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions terms)
       throws IOException {
-    VmConfig config = at.config(vmid);
-    Workplace.requireUnlocked(vmid, config, ignoreLock);
-    if (target.equals(at.settings().node())) {
+    VmConfig config = store.require(vmid);
+    ConfigLock.requireUnlocked(vmid, config, ignoreLock);
+    if (target.equals(settings.node())) {
       throw new Refused("VM " + vmid + " is on node '" + target + "' already");
     }
     if (!cluster.online().contains(target)) {
@@ -430,14 +448,15 @@ public final class MigrationPreconditions {
   public boolean needsCopies(VmId vmid, VmConfig config, NodeName target, TargetStorages storages)
       throws IOException {
     return !obstacles(vmid, config, target).isEmpty()
-        || new CopiedDisks(at, storages).renames(vmid, config);
+        || new CopiedDisks(nodeStorages, storages).renames(vmid, config);
   }
 
   /** What is left to be looked at when disks are copied. */
   private VmConfig withoutCopied(
       VmId vmid, VmConfig config, NodeName target, TargetStorages storages) throws IOException {
-    CopiedDisks copied = new CopiedDisks(at, storages);
-    Set<String> synced = ReplicatedDisks.forMigration(at, vmid, config, target).keys(config);
+    CopiedDisks copied = new CopiedDisks(nodeStorages, storages);
+    Set<String> synced =
+        ReplicatedDisks.forMigration(store, nodeStorages, vmid, config, target).keys(config);
     copied.requireSameNames(vmid, config, target, synced);
     VmConfig left = config;
     for (Map.Entry<String, StorageId> disk : copied.except(synced).of(vmid, config).entrySet()) {

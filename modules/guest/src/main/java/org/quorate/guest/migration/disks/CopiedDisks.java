@@ -11,7 +11,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.nodes.DiskRequest;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -20,17 +20,18 @@ import org.quorate.model.VmId;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 
 /** The disks of a guest that are copied when it moves to another node, and where they go. */
-public record CopiedDisks(Workplace at, TargetStorages storages, Set<String> excluded) {
-  public CopiedDisks(Workplace at, TargetStorages storages) {
-    this(at, storages, Set.of());
+public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<String> excluded) {
+  public CopiedDisks(Storages nodeStorages, TargetStorages storages) {
+    this(nodeStorages, storages, Set.of());
   }
 
   /** Without the disks of these options, which reach the target in another way. */
   public CopiedDisks except(Set<String> keys) {
-    return new CopiedDisks(at, storages, keys);
+    return new CopiedDisks(nodeStorages, storages, keys);
   }
 
   /**
@@ -39,7 +40,7 @@ public record CopiedDisks(Workplace at, TargetStorages storages, Set<String> exc
    */
   public SortedMap<String, StorageId> of(VmId vmid, VmConfig config) throws IOException {
     SortedMap<String, StorageId> targets = new TreeMap<>();
-    StorageConfig known = at.storages().config();
+    StorageConfig known = nodeStorages.config();
     for (Drive drive : Drive.in(config.values())) {
       Optional<VolumeId> volume = drive.volume().filter(one -> isOwn(vmid, one));
       volume
@@ -58,7 +59,8 @@ public record CopiedDisks(Workplace at, TargetStorages storages, Set<String> exc
   /** Whether some go to a storage that has another name than theirs. */
   public boolean renames(VmId vmid, VmConfig config) throws IOException {
     return of(vmid, config).entrySet().stream()
-        .anyMatch(disk -> !disk.getValue().equals(volume(config, disk.getKey()).storage()));
+        .anyMatch(
+            disk -> !disk.getValue().equals(GuestDisks.volume(config, disk.getKey()).storage()));
   }
 
   /** Refuses other storages for the disks of these options, whose replicas become the disks. */
@@ -79,7 +81,7 @@ public record CopiedDisks(Workplace at, TargetStorages storages, Set<String> exc
 
   /** Why that node cannot take a disk there; empty when it can, as far as storage.cfg says. */
   public Optional<String> refusal(StorageId storage, NodeName target) throws IOException {
-    StorageConfig known = at.storages().config();
+    StorageConfig known = nodeStorages.config();
     Optional<StorageDefinition> definition = known.storage(storage);
     if (definition.isEmpty()) {
       return Optional.of(known.absence(storage));
@@ -100,14 +102,14 @@ public record CopiedDisks(Workplace at, TargetStorages storages, Set<String> exc
   public SortedMap<String, DiskRequest> rooms(VmId vmid, VmConfig config) throws IOException {
     SortedMap<String, DiskRequest> rooms = new TreeMap<>();
     for (Map.Entry<String, StorageId> disk : of(vmid, config).entrySet()) {
-      VolumeId volume = volume(config, disk.getKey());
+      VolumeId volume = GuestDisks.volume(config, disk.getKey());
       try {
-        new VolumeChains(at.storages()).require(VolumeChains.Operation.MIGRATE, volume);
+        new VolumeChains(nodeStorages).require(VolumeChains.Operation.MIGRATE, volume);
       } catch (InvalidInput chained) {
         throw new Refused(String.valueOf(chained.getMessage()));
       }
       long now =
-          at.storages()
+          nodeStorages
               .find(volume)
               .orElseThrow(() -> new Refused("'" + volume + "' does not exist"))
               .size()
@@ -119,13 +121,5 @@ public record CopiedDisks(Workplace at, TargetStorages storages, Set<String> exc
       rooms.put(disk.getKey(), new DiskRequest(tpm ? Drive.TPM_SIZE.bytes() : now, other));
     }
     return rooms;
-  }
-
-  public static VolumeId volume(VmConfig config, String key) {
-    return config
-        .get(key)
-        .flatMap(value -> Drive.of(key, value))
-        .flatMap(Drive::volume)
-        .orElseThrow(() -> new Refused("the VM has no disk '" + key + "'"));
   }
 }

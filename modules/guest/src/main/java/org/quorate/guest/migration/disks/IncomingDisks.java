@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
@@ -19,7 +21,7 @@ import org.quorate.guest.migration.files.MovedDisks.Disk;
 import org.quorate.guest.migration.files.MovedDisks.Move;
 import org.quorate.guest.migration.files.MovedDisks.Side;
 import org.quorate.guest.migration.nodes.DiskRequest;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.ReceivedDisks;
@@ -34,6 +36,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,14 +50,29 @@ public final class IncomingDisks {
   /** So much of a migration's id keeps the volumes of two moves apart on a shared storage. */
   private static final int ID_LENGTH = 8;
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final QemuProcesses processes;
   private final MovedDisks moves;
+  private final DiskCopy diskCopy;
   private final ReceivedDisks received;
 
-  public IncomingDisks(Workplace at) {
-    this.at = at;
-    this.moves = at.moves();
-    this.received = new ReceivedDisks(at);
+  public IncomingDisks(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      QemuProcesses processes,
+      MovedDisks moves,
+      DiskCopy diskCopy,
+      ReceivedDisks received) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.processes = processes;
+    this.moves = moves;
+    this.diskCopy = diskCopy;
+    this.received = received;
   }
 
   /**
@@ -89,10 +107,10 @@ public final class IncomingDisks {
     StorageId storage = disk.volume().storage();
     DiskFormat format = DirectoryLayout.format(disk.volume());
     if (disk.volume().equals(disk.end())) {
-      var seed = at.storages().seed(storage, vmid, format, size);
+      var seed = storages.seed(storage, vmid, format, size);
     } else {
       String name = file(disk.volume()).replaceFirst("\\.(raw|qcow2)$", "");
-      var made = at.storages().create(storage, vmid, name, format, size);
+      var made = storages.create(storage, vmid, name, format, size);
     }
   }
 
@@ -105,9 +123,9 @@ public final class IncomingDisks {
     List<Disk> disks = new ArrayList<>();
     for (Map.Entry<String, DiskRequest> room : rooms.entrySet()) {
       String key = room.getKey();
-      VolumeId old = CopiedDisks.volume(config, key).own();
+      VolumeId old = GuestDisks.volume(config, key).own();
       StorageId to = room.getValue().storage().orElse(old.storage());
-      DiskFormat format = at.storages().format(to, DirectoryLayout.format(old));
+      DiskFormat format = storages.format(to, DirectoryLayout.format(old));
       if (isSeed(config, key)) {
         VolumeId seed = named(to, vmid, "cloudinit", format);
         disks.add(new Disk(key, seed, seed));
@@ -115,12 +133,12 @@ public final class IncomingDisks {
       }
       String way = "arriving-" + key + "-" + migration.id().value().substring(0, ID_LENGTH);
       VolumeId end = to.equals(old.storage()) ? old : free(to, vmid, format, taken);
-      if (at.storages().find(end).isPresent()) {
+      if (storages.find(end).isPresent()) {
         throw new Refused(
             "'"
                 + end
                 + "' is on node '"
-                + at.settings().node()
+                + settings.node()
                 + "' too: mark the storage shared if both see the same, or remove it there with"
                 + " 'pvesm free --force 1'");
       }
@@ -139,7 +157,7 @@ public final class IncomingDisks {
     String name = "vm-" + vmid + "-" + rest;
     return new VolumeId(
         storage,
-        at.storages().definition(storage).isDirectory()
+        storages.definition(storage).isDirectory()
             ? vmid + "/" + name + "." + format.word()
             : name);
   }
@@ -148,7 +166,7 @@ public final class IncomingDisks {
   private VolumeId free(StorageId storage, VmId vmid, DiskFormat format, Set<VolumeId> taken)
       throws IOException {
     List<String> names = new ArrayList<>();
-    at.storages().list(storage).forEach(volume -> names.add(file(volume.id())));
+    storages.list(storage).forEach(volume -> names.add(file(volume.id())));
     taken.stream()
         .filter(volume -> volume.storage().equals(storage))
         .forEach(volume -> names.add(file(volume)));
@@ -165,7 +183,7 @@ public final class IncomingDisks {
     Optional<Move> move = moves.read(Side.ARRIVING, vmid).filter(one -> one.id().equals(id));
     for (Disk disk : move.map(Move::disks).orElse(List.of())) {
       Optional<Drive> drive = config.get(disk.key()).flatMap(value -> Drive.of(disk.key(), value));
-      Optional<Volume> volume = at.storages().find(disk.volume());
+      Optional<Volume> volume = storages.find(disk.volume());
       if (drive.isPresent() && volume.isPresent()) {
         drives.add(drive.get().allocated(volume.get().id(), volume.get().size()));
       }
@@ -194,7 +212,7 @@ public final class IncomingDisks {
     Optional<Move> move = moves.read(Side.ARRIVING, vmid).filter(one -> one.id().equals(id));
     for (Disk disk : move.map(Move::disks).orElse(List.of())) {
       boolean seed = disk.volume().equals(disk.end());
-      if (!seed && at.storages().allocatesZeroed(disk.volume().storage())) {
+      if (!seed && storages.allocatesZeroed(disk.volume().storage())) {
         keys.add(disk.key());
       }
     }
@@ -234,9 +252,9 @@ public final class IncomingDisks {
     VmConfig whole = config;
     Optional<Move> move = moves.read(Side.ARRIVING, vmid);
     for (Disk disk : move.map(Move::disks).orElse(List.of())) {
-      Volume named = at.storages().renamed(disk.volume(), disk.end());
-      if (at.process(vmid).isEmpty()) {
-        DiskCopy.deactivate(at, disk.end());
+      Volume named = storages.renamed(disk.volume(), disk.end());
+      if (processes.find(vmid).isEmpty()) {
+        diskCopy.deactivate(disk.end());
       }
       Optional<Drive> drive = config.get(disk.key()).flatMap(value -> Drive.of(disk.key(), value));
       if (drive.isPresent() && !drive.get().volume().equals(Optional.of(disk.end()))) {
@@ -254,23 +272,23 @@ public final class IncomingDisks {
   /** Frees what was to come, unless the guest is this node's. */
   public void discard(VmId vmid) throws IOException {
     Optional<Move> move = moves.read(Side.ARRIVING, vmid);
-    if (move.isEmpty() || at.store().read(vmid).isPresent()) {
+    if (move.isEmpty() || store.read(vmid).isPresent()) {
       return;
     }
     received.close(vmid);
-    NodeName owner = at.store().everywhere().get(vmid);
-    Optional<VmConfig> config = owner == null ? Optional.empty() : at.store().read(owner, vmid);
+    NodeName owner = store.everywhere().get(vmid);
+    Optional<VmConfig> config = owner == null ? Optional.empty() : store.read(owner, vmid);
     Set<VolumeId> used = config.map(GuestDisks::references).orElse(Set.of());
     for (Disk disk : move.get().disks()) {
       boolean seed = disk.volume().equals(disk.end());
       if (!seed || !used.contains(disk.volume()) || !isShared(disk.volume())) {
-        var done = SlowRemoval.free(at.storages(), disk.volume());
+        var done = SlowRemoval.free(storages, disk.volume());
       }
     }
     moves.remove(Side.ARRIVING, vmid);
   }
 
   private boolean isShared(VolumeId volume) throws IOException {
-    return at.storages().definition(volume.storage()).shared();
+    return storages.definition(volume.storage()).shared();
   }
 }

@@ -4,34 +4,48 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.files.MovedDisks;
 import org.quorate.guest.migration.files.MovedDisks.Disk;
 import org.quorate.guest.migration.files.MovedDisks.Move;
 import org.quorate.guest.migration.files.MovedDisks.Side;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /** Disks that a guest leaves on this node when it moves away with copies of them. */
-public record SourceDiskCleanup(Workplace at) {
+public final class SourceDiskCleanup {
+
+  private final ConfigStore store;
+  private final Storages storages;
+  private final MovedDisks movedDisks;
+
+  public SourceDiskCleanup(ConfigStore store, Storages storages, MovedDisks movedDisks) {
+    this.store = store;
+    this.storages = storages;
+    this.movedDisks = movedDisks;
+  }
+
   /** Remembers them when their copies are whole, right before the guest is the other node's. */
   public void note(Migration migration, NodeName there, VmConfig config, Iterable<String> keys)
       throws IOException {
     List<Disk> disks = new ArrayList<>();
     for (String key : keys) {
-      VolumeId volume = CopiedDisks.volume(config, key);
+      VolumeId volume = GuestDisks.volume(config, key);
       disks.add(new Disk(key, volume, volume));
     }
-    at.moves().write(Side.LEAVING, migration.vmid(), new Move(there, migration.id(), disks));
+    movedDisks.write(Side.LEAVING, migration.vmid(), new Move(there, migration.id(), disks));
   }
 
   /** The guest stays, with its disks. */
   public void keep(VmId vmid) throws IOException {
-    at.moves().remove(Side.LEAVING, vmid);
+    movedDisks.remove(Side.LEAVING, vmid);
   }
 
   /**
@@ -39,14 +53,14 @@ public record SourceDiskCleanup(Workplace at) {
    * again later.
    */
   public void free(VmId vmid, Progress progress) throws IOException {
-    Optional<Move> move = at.moves().read(Side.LEAVING, vmid);
-    if (move.isEmpty() || at.store().read(vmid).isPresent()) {
+    Optional<Move> move = movedDisks.read(Side.LEAVING, vmid);
+    if (move.isEmpty() || store.read(vmid).isPresent()) {
       return;
     }
     List<Disk> resisting = new ArrayList<>();
     for (Disk disk : move.get().disks()) {
       try {
-        at.storages().free(disk.volume());
+        storages.free(disk.volume());
         progress.line("freed '" + disk.volume() + "' on this node");
       } catch (IOException | InvalidInput later) {
         resisting.add(disk);
@@ -54,10 +68,10 @@ public record SourceDiskCleanup(Workplace at) {
       }
     }
     if (resisting.isEmpty()) {
-      at.moves().remove(Side.LEAVING, vmid);
+      movedDisks.remove(Side.LEAVING, vmid);
     } else {
-      at.moves()
-          .write(Side.LEAVING, vmid, new Move(move.get().other(), move.get().id(), resisting));
+      movedDisks.write(
+          Side.LEAVING, vmid, new Move(move.get().other(), move.get().id(), resisting));
     }
   }
 }

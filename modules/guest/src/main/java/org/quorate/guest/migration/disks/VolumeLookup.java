@@ -5,13 +5,14 @@ import java.nio.file.Files;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.migration.files.MovedDisks;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.offline.MigrationToDisks;
 import org.quorate.guest.replication.files.Holdings;
 import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.nodes.Holding;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -20,13 +21,27 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /** Tells the source of a {@link MigrationToDisks} what this node has under a volume's name. */
-public record VolumeLookup(Workplace at) {
+public final class VolumeLookup {
+
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages nodeStorages;
+  private final MovedDisks movedDisks;
+
+  public VolumeLookup(
+      GuestSettings settings, ConfigStore store, Storages nodeStorages, MovedDisks movedDisks) {
+    this.settings = settings;
+    this.store = store;
+    this.nodeStorages = nodeStorages;
+    this.movedDisks = movedDisks;
+  }
+
   /** Empty if this node has no such volume. */
   public Optional<FoundVolume> find(VmId vmid, VolumeId volume) throws IOException {
-    if (!GuestDisks.owned(vmid, at.configOfAnyNode(vmid)).contains(volume)) {
+    if (!GuestDisks.owned(vmid, store.requireOnAnyNode(vmid)).contains(volume)) {
       throw new Refused("'" + volume + "' is not a volume of VM " + vmid);
     }
-    Optional<Volume> found = at.storages().find(volume);
+    Optional<Volume> found = nodeStorages.find(volume);
     return found.isEmpty()
         ? Optional.empty()
         : Optional.of(new FoundVolume(found.get().size(), changed(volume), copy(vmid, volume)));
@@ -34,14 +49,14 @@ public record VolumeLookup(Workplace at) {
 
   /** The time of a device file says when it was activated, not when it was written. */
   private Optional<Instant> changed(VolumeId volume) throws IOException {
-    Storages storages = at.storages();
+    Storages storages = nodeStorages;
     return storages.hasFiles(storages.definition(volume.storage()))
         ? Optional.of(Files.getLastModifiedTime(storages.path(volume)).toInstant())
         : Optional.empty();
   }
 
   private Optional<String> copy(VmId vmid, VolumeId volume) throws IOException {
-    Holding holding = new Holdings(at.settings().replicas()).read(vmid);
+    Holding holding = new Holdings(settings.replicas()).read(vmid);
     if (Stream.concat(holding.disks().stream(), holding.arriving().stream())
         .anyMatch(disk -> disk.volume().own().equals(volume.own()))) {
       return Optional.of("a replica");
@@ -50,7 +65,7 @@ public record VolumeLookup(Workplace at) {
       return Optional.of("a conflict copy or an incomplete replica");
     }
     for (MovedDisks.Side side : MovedDisks.Side.values()) {
-      if (at.moves().read(side, vmid).stream()
+      if (movedDisks.read(side, vmid).stream()
           .flatMap(move -> move.disks().stream())
           .flatMap(disk -> Stream.of(disk.volume(), disk.end()))
           .anyMatch(left -> left.own().equals(volume.own()))) {

@@ -7,11 +7,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Incoming;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.migration.files.Marks.Mark;
 import org.quorate.guest.migration.files.Marks.Phase;
 import org.quorate.guest.migration.nodes.Target.Resumption;
@@ -19,14 +24,15 @@ import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.replication.replica.LocalReplicas;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A QEMU on this node that waits for a guest of another one, or has just got it. */
-final class IncomingQemu {
+public final class IncomingQemu {
   private static final Logger log = LoggerFactory.getLogger(IncomingQemu.class);
 
   /** The source asks when its guest stands still: no more than the last part is to come. */
@@ -38,7 +44,12 @@ final class IncomingQemu {
   private static final Duration UNLOCK_RETRY = Duration.ofSeconds(5);
   private static final int UNLOCK_TRIES = 60;
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final LocalReplicas replicas;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final RuntimeCleanup cleanup;
+  private final Marks marks;
   private final IncomingDisks disks;
   private final BiConsumer<VmId, QemuProcess> arrived;
 
@@ -48,8 +59,22 @@ final class IncomingQemu {
   /**
    * @param arrived told of each guest that runs now
    */
-  IncomingQemu(Workplace at, IncomingDisks disks, BiConsumer<VmId, QemuProcess> arrived) {
-    this.at = at;
+  public IncomingQemu(
+      ConfigStore store,
+      LocalReplicas replicas,
+      GuestLocker locker,
+      QemuProcesses processes,
+      RuntimeCleanup cleanup,
+      Marks marks,
+      IncomingDisks disks,
+      BiConsumer<VmId, QemuProcess> arrived) {
+    this.store = store;
+    this.replicas = replicas;
+    this.locker = locker;
+    this.processes = processes;
+    this.cleanup = cleanup;
+    this.marks = marks;
+
     this.disks = disks;
     this.arrived = arrived;
   }
@@ -65,8 +90,8 @@ final class IncomingQemu {
 
   /** A QEMU that waits for an earlier migration is in the way of the next one. */
   void endFormer(VmId vmid) throws IOException, InterruptedException {
-    if (at.process(vmid).isPresent()) {
-      if (at.marks().incoming(vmid).isEmpty()) {
+    if (processes.find(vmid).isPresent()) {
+      if (marks.incoming(vmid).isEmpty()) {
         throw new Refused("VM " + vmid + " has a QEMU on this node already: stop it first");
       }
       end(vmid);
@@ -90,12 +115,12 @@ final class IncomingQemu {
 
   /** As {@link #state}, after the last part of the guest, which is on its way. */
   Asked loaded(VmId vmid) throws IOException, InterruptedException {
-    if (at.process(vmid).isEmpty()) {
+    if (processes.find(vmid).isEmpty()) {
       return new Asked(Incoming.Qemu.GONE, null);
     }
     QmpClient qmp;
     try {
-      qmp = at.qmp(vmid);
+      qmp = processes.qmp(vmid);
     } catch (IOException silent) {
       return new Asked(state(vmid), null);
     }
@@ -121,10 +146,10 @@ final class IncomingQemu {
   }
 
   Incoming.Qemu state(VmId vmid) throws IOException, InterruptedException {
-    if (at.process(vmid).isEmpty()) {
+    if (processes.find(vmid).isEmpty()) {
       return Incoming.Qemu.GONE;
     }
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       return new ReceivingQemu(qmp).look();
     } catch (IOException silent) {
       return Incoming.Qemu.SILENT;
@@ -138,7 +163,7 @@ final class IncomingQemu {
    */
   Resumption run(VmId vmid, Mark mark, boolean sourceAsks)
       throws IOException, InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       return run(vmid, mark, sourceAsks, qmp);
     }
   }
@@ -147,10 +172,12 @@ final class IncomingQemu {
   Resumption run(VmId vmid, Mark mark, boolean sourceAsks, QmpClient qmp)
       throws IOException, InterruptedException {
     QemuProcess process =
-        at.process(vmid).orElseThrow(() -> new IOException("the QEMU of VM " + vmid + " ended"));
+        processes
+            .find(vmid)
+            .orElseThrow(() -> new IOException("the QEMU of VM " + vmid + " ended"));
     ReceivingQemu qemu = new ReceivingQemu(qmp);
-    at.replicas().takeOver(vmid); // its changes are marked from the first one on
-    at.marks().writeIncoming(vmid, mark.in(Phase.TRIED));
+    replicas.takeOver(vmid); // its changes are marked from the first one on
+    marks.writeIncoming(vmid, mark.in(Phase.TRIED));
     qemu.closeDisks();
     try {
       qemu.run();
@@ -164,7 +191,7 @@ final class IncomingQemu {
         return giveBack(vmid, mark);
       }
       kill(vmid);
-      at.marks().writeIncoming(vmid, mark);
+      marks.writeIncoming(vmid, mark);
       return Resumption.NOTHING;
     }
     runs(vmid, process, qemu);
@@ -173,7 +200,7 @@ final class IncomingQemu {
 
   private void runs(VmId vmid, QemuProcess process, ReceivingQemu qemu)
       throws IOException, InterruptedException {
-    at.marks().removeIncoming(vmid);
+    marks.removeIncoming(vmid);
     log.info("VM {} runs here as pid {}", vmid, process.pid());
     arrived.accept(vmid, process);
     try {
@@ -186,7 +213,7 @@ final class IncomingQemu {
         .start(
             () -> {
               if (followed.remove(vmid)) {
-                new PostCopy(at, vmid).awaitArrival(process);
+                new PostCopy(processes, vmid).awaitArrival(process);
               }
               unlock(vmid);
             });
@@ -194,11 +221,10 @@ final class IncomingQemu {
 
   /** The guest is this node's: its disks get their names, and its configuration is unlocked. */
   void unlockNow(VmId vmid) throws IOException {
-    Optional<VmConfig> here = at.store().read(vmid);
-    if (at.marks().outgoing(vmid).isEmpty()
-        && here.filter(MigrationSource::hasLocked).isPresent()) {
+    Optional<VmConfig> here = store.read(vmid);
+    if (marks.outgoing(vmid).isEmpty() && here.filter(ConfigLock::isMigrating).isPresent()) {
       VmConfig settled = disks.settle(vmid, here.get());
-      at.store().write(vmid, settled.without("lock"));
+      store.write(vmid, settled.without("lock"));
       disks.forget(vmid);
     }
   }
@@ -207,7 +233,7 @@ final class IncomingQemu {
   void unlock(VmId vmid) {
     for (int tries = 0; tries < UNLOCK_TRIES; tries++) {
       try {
-        try (GuestLocks.Held held = at.lock(vmid)) {
+        try (GuestLocks.Held held = locker.lock(vmid)) {
           unlockNow(vmid);
           return;
         } catch (IOException | Refused again) {
@@ -225,20 +251,20 @@ final class IncomingQemu {
   Resumption giveBack(VmId vmid, Mark mark) throws IOException, InterruptedException {
     kill(vmid);
     // It stays until the source says that it heard of this, or falls silent.
-    at.marks().writeIncoming(vmid, mark.in(Phase.RETURNED));
-    at.store().handOver(vmid, mark.other());
+    marks.writeIncoming(vmid, mark.in(Phase.RETURNED));
+    store.handOver(vmid, mark.other());
     log.warn("VM {} is given back to {}", vmid, mark.other());
     return Resumption.RETURNED;
   }
 
   void forget(VmId vmid) throws IOException, InterruptedException {
-    Optional<QemuProcess> process = at.process(vmid);
+    Optional<QemuProcess> process = processes.find(vmid);
     if (process.isEmpty()) {
       disks.discard(vmid);
       drop(vmid);
       return;
     }
-    at.marks().removeIncoming(vmid);
+    marks.removeIncoming(vmid);
     arrived.accept(vmid, process.get());
     Thread.ofVirtual().name("unlock-" + vmid).start(() -> unlock(vmid));
   }
@@ -251,12 +277,12 @@ final class IncomingQemu {
 
   void end(VmId vmid) throws IOException, InterruptedException {
     kill(vmid);
-    at.tidy(vmid);
+    cleanup.afterExit(vmid);
   }
 
   /** Ends the waiting QEMU, with proof. */
   void kill(VmId vmid) throws IOException, InterruptedException {
-    Optional<QemuProcess> left = at.kill(vmid);
+    Optional<QemuProcess> left = processes.kill(vmid);
     if (left.isPresent()) {
       throw new IOException(
           "the QEMU of VM " + vmid + " (pid " + left.get().pid() + ") does not end");

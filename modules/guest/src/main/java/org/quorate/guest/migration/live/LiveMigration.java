@@ -10,13 +10,15 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.LoggedProgress;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.RunningArrangement;
-import org.quorate.guest.lifecycle.GuestStart;
-import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.migration.Forecast;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
@@ -27,6 +29,7 @@ import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.Transfer;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.migration.files.Marks.Mark;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
@@ -38,7 +41,7 @@ import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.runtime.GuestFreeze;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -59,15 +62,24 @@ public final class LiveMigration {
 
   private static final Logger log = LoggerFactory.getLogger(LiveMigration.class);
 
-  private final Workplace at;
-  private final GuestStop stop;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final Marks marks;
+  private final IncomingDisks incomingDisks;
+  private final IncomingQemu awaited;
+  private final MigrationTarget incoming;
+  private final OrphanedMigrationDisks remains;
+  private final TargetPreparation preparation;
+  private final GuestFreeze guestFreeze;
+  private final CdImages cdImages;
+  private final MigrationSource.Factory migrationSourceFactory;
+  private final ReplicaHandOver.Factory replicaHandOverFactory;
+
   private final Cluster cluster;
   private final MigrationPreconditions conditions;
   private final BiConsumer<VmId, QemuProcess> found;
-  private final IncomingQemu awaited;
-  private final MigrationTarget incoming;
-  private final TargetPreparation preparation;
-  private final OrphanedMigrationDisks remains;
   private final SecureRandom random = new SecureRandom();
   private final Set<VmId> leaving = ConcurrentHashMap.newKeySet();
   private final Set<VmId> looking = ConcurrentHashMap.newKeySet();
@@ -79,21 +91,41 @@ public final class LiveMigration {
    * @param found told of each guest that runs here after a migration
    */
   public LiveMigration(
-      Workplace at,
-      GuestStart start,
-      GuestStop stop,
+      GuestSettings settings,
+      ConfigStore store,
+      GuestLocker locker,
+      QemuProcesses processes,
+      Marks marks,
+      IncomingDisks incomingDisks,
+      IncomingQemu awaited,
+      MigrationTarget incoming,
+      OrphanedMigrationDisks remains,
+      TargetPreparation preparation,
+      GuestFreeze guestFreeze,
+      CdImages cdImages,
+      MigrationSource.Factory migrationSourceFactory,
+      ReplicaHandOver.Factory replicaHandOverFactory,
       Cluster cluster,
       MigrationPreconditions conditions,
       BiConsumer<VmId, QemuProcess> found) {
-    this.at = at;
-    this.stop = stop;
+    this.settings = settings;
+    this.store = store;
+    this.locker = locker;
+    this.processes = processes;
+    this.marks = marks;
+    this.incomingDisks = incomingDisks;
+    this.awaited = awaited;
+    this.incoming = incoming;
+    this.remains = remains;
+    this.preparation = preparation;
+    this.guestFreeze = guestFreeze;
+    this.cdImages = cdImages;
+    this.migrationSourceFactory = migrationSourceFactory;
+    this.replicaHandOverFactory = replicaHandOverFactory;
+
     this.cluster = cluster;
     this.conditions = conditions;
-    IncomingDisks disks = new IncomingDisks(at);
-    this.awaited = new IncomingQemu(at, disks, found);
-    this.incoming = new MigrationTarget(at, cluster, disks, awaited);
-    this.preparation = new TargetPreparation(at, start, cluster, disks, awaited, incoming::expect);
-    this.remains = new OrphanedMigrationDisks(at, cluster, disks, awaited);
+    IncomingDisks disks = incomingDisks;
     this.found = found;
   }
 
@@ -109,9 +141,9 @@ public final class LiveMigration {
       VmId vmid, NodeName target, MigrationOptions wanted, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       conditions.checkHere(vmid, target, ignoreLock, wanted);
-      VmConfig config = at.config(vmid);
+      VmConfig config = store.require(vmid);
       boolean replicated = conditions.syncsReplica(vmid, config, target);
       MigrationOptions terms =
           conditions.localDrives(vmid, config).isEmpty() && !replicated
@@ -120,20 +152,21 @@ public final class LiveMigration {
       Hardware hardware = running(vmid, target, progress);
       if (replicated) {
         progress.line("bringing the VM's replica on node '" + target + "' up to date");
-        new ReplicaHandOver(at, vmid, target, () -> cluster.replicas(target), terms, progress)
+        replicaHandOverFactory
+            .create(vmid, target, () -> cluster.replicas(target), terms, progress)
             .catchUp(() -> cluster.online().contains(target));
       }
-      new GuestFreeze(at).thawBeforeMemoryIsCopied(vmid, progress);
+      guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
       MigrationId id = MigrationId.of(random.nextLong());
-      Migration migration = new Migration(vmid, id, at.settings().node());
+      Migration migration = new Migration(vmid, id, settings.node());
       progress.line("starting migration of VM " + vmid + " to node '" + target + "'");
       leaving.add(vmid);
       try {
-        at.marks().writeOutgoing(vmid, new Mark(target, id));
-        at.store().write(vmid, at.config(vmid).with("lock", MigrationSource.LOCK));
+        marks.writeOutgoing(vmid, new Mark(target, id));
+        store.write(vmid, store.require(vmid).with("lock", ConfigLock.MIGRATE));
         MigrationSource source =
-            new MigrationSource(
-                at, stop, cluster, migration, Optional.of(hardware), target, terms, progress);
+            migrationSourceFactory.create(
+                migration, Optional.of(hardware), target, terms, progress);
         judge(vmid, target, source.run(Outgoing.begin(System.nanoTime() / 1_000_000)));
       } finally {
         leaving.remove(vmid);
@@ -150,9 +183,9 @@ public final class LiveMigration {
   private Hardware running(VmId vmid, NodeName target, Progress progress)
       throws IOException, InterruptedException {
     QemuProcess process =
-        at.process(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
+        processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
     Hardware hardware;
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       String state = new SendingQemu(qmp).state();
       if (!state.equals("running")) {
         throw new Refused("VM " + vmid + " is '" + state + "': it can be moved when it runs");
@@ -162,7 +195,7 @@ public final class LiveMigration {
     if (hardware.kvm() && Hardware.hostCpu(process.argv())) {
       conditions.requireSameCpu(vmid, target, progress);
     }
-    return hardware.withEjected(new CdImages(at).unused(vmid, at.config(vmid)));
+    return hardware.withEjected(cdImages.unused(vmid, store.require(vmid)));
   }
 
   private static void judge(VmId vmid, NodeName target, Outgoing end)
@@ -198,9 +231,10 @@ public final class LiveMigration {
 
   /** What moving a running guest would take; measured for a second. */
   public Forecast forecast(VmId vmid) throws IOException, InterruptedException {
-    at.requireRunning(vmid);
-    long memory = at.config(vmid).get("memory").map(Memory::parse).orElse(Memory.DEFAULT).bytes();
-    try (QmpClient qmp = at.qmp(vmid)) {
+    processes.requireRunning(vmid);
+    long memory =
+        store.require(vmid).get("memory").map(Memory::parse).orElse(Memory.DEFAULT).bytes();
+    try (QmpClient qmp = processes.qmp(vmid)) {
       return new Forecast(memory, new SendingQemu(qmp).dirtiedBytes());
     }
   }
@@ -224,7 +258,7 @@ public final class LiveMigration {
 
   /** As {@link org.quorate.guest.migration.nodes.Target#zeroedDisks}, on the target. */
   public Set<String> zeroedDisks(Migration migration) throws IOException {
-    return new IncomingDisks(at).zeroed(migration.vmid(), migration.id());
+    return incomingDisks.zeroed(migration.vmid(), migration.id());
   }
 
   /** As {@link org.quorate.guest.migration.nodes.Target#tell}, on the target. */
@@ -249,8 +283,8 @@ public final class LiveMigration {
 
   /** A lock of a migration that nobody remembers, after the daemon died right after its end. */
   public void unlockLeftOver(VmId vmid) throws IOException {
-    Optional<VmConfig> config = at.store().read(vmid);
-    if (config.filter(MigrationSource::hasLocked).isPresent()) {
+    Optional<VmConfig> config = store.read(vmid);
+    if (config.filter(ConfigLock::isMigrating).isPresent()) {
       log.info("VM {} is unlocked: its migration is over", vmid);
       Thread.ofVirtual().name("unlock-" + vmid).start(() -> awaited.unlock(vmid));
     }
@@ -306,12 +340,12 @@ public final class LiveMigration {
 
   private void look() {
     try {
-      for (Map.Entry<VmId, Mark> entry : at.marks().allIncoming().entrySet()) {
+      for (Map.Entry<VmId, Mark> entry : marks.allIncoming().entrySet()) {
         once(entry.getKey(), () -> incoming.look(entry.getKey(), entry.getValue()));
       }
-      for (Map.Entry<VmId, Mark> entry : at.marks().allOutgoing().entrySet()) {
+      for (Map.Entry<VmId, Mark> entry : marks.allOutgoing().entrySet()) {
         // Without both, nothing can come up here and nothing can be changed.
-        boolean matters = cluster.quorate() || at.process(entry.getKey()).isPresent();
+        boolean matters = cluster.quorate() || processes.find(entry.getKey()).isPresent();
         if (matters && !leaving.contains(entry.getKey())) {
           once(entry.getKey(), () -> takeOver(entry.getKey(), entry.getValue()));
         }
@@ -348,11 +382,11 @@ public final class LiveMigration {
 
   /** Goes on with a migration whose daemon died. */
   private void takeOver(VmId vmid, Mark mark) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      if (leaving.contains(vmid) || !at.marks().outgoing(vmid).equals(Optional.of(mark))) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      if (leaving.contains(vmid) || !marks.outgoing(vmid).equals(Optional.of(mark))) {
         return;
       }
-      Migration migration = new Migration(vmid, mark.id(), at.settings().node());
+      Migration migration = new Migration(vmid, mark.id(), settings.node());
       Optional<Transfer> transfer = transfer(vmid);
       MigrationOptions usual =
           new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
@@ -362,20 +396,19 @@ public final class LiveMigration {
       Sending sending = transfer.map(Transfer::sending).orElse(Sending.ENDED);
       progress.line("a migration to " + mark.other() + " was left: QEMU says " + sending);
       MigrationSource source =
-          new MigrationSource(
-              at, stop, cluster, migration, Optional.empty(), mark.other(), terms, progress);
+          migrationSourceFactory.create(migration, Optional.empty(), mark.other(), terms, progress);
       Outgoing end = source.run(Outgoing.takenOver(sending, System.nanoTime() / 1_000_000));
       progress.line("it ended: " + end.stage());
-      at.process(vmid).ifPresent(process -> found.accept(vmid, process));
+      processes.find(vmid).ifPresent(process -> found.accept(vmid, process));
     }
   }
 
   /** Empty without a QEMU. */
   private Optional<Transfer> transfer(VmId vmid) throws IOException, InterruptedException {
-    if (at.process(vmid).isEmpty()) {
+    if (processes.find(vmid).isEmpty()) {
       return Optional.empty();
     }
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       return Optional.of(new SendingQemu(qmp).transfer());
     }
   }

@@ -8,6 +8,10 @@ import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.migration.Answer;
@@ -16,13 +20,14 @@ import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.Outgoing;
 import org.quorate.guest.migration.Stage;
 import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.replication.source.ReplicaHandOver;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -33,16 +38,19 @@ import org.quorate.model.VmId;
  * lock held.
  */
 public final class MigrationSource {
-  public static final String LOCK = "migrate";
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration POLL = Duration.ofMillis(5);
 
   /** A write to /etc/pve takes milliseconds; a target that cannot write unlocks the guest later. */
   private static final Duration UNLOCKED_WITHIN = Duration.ofSeconds(5);
 
-  private final Workplace at;
-  private final GuestStop stop;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final QemuProcesses processes;
+  private final RuntimeCleanup cleanup;
+  private final Marks marks;
   private final Cluster cluster;
+  private final GuestStop guestStop;
   private final Migration migration;
   private final Optional<Hardware> hardware;
   private final VmId vmid;
@@ -63,18 +71,21 @@ public final class MigrationSource {
   /**
    * @param hardware of the running QEMU; empty where an earlier daemon asked the target already
    */
-  MigrationSource(
-      Workplace at,
-      GuestStop stop,
-      Cluster cluster,
+  private MigrationSource(
+      Factory factory,
       Migration migration,
       Optional<Hardware> hardware,
       NodeName there,
       MigrationOptions terms,
       Progress progress) {
-    this.at = at;
-    this.stop = stop;
-    this.cluster = cluster;
+    this.settings = factory.settings;
+    this.store = factory.store;
+    this.processes = factory.processes;
+    this.cleanup = factory.cleanup;
+    this.marks = factory.marks;
+    this.cluster = factory.cluster;
+    this.guestStop = factory.guestStop;
+
     this.migration = migration;
     this.hardware = hardware;
     this.vmid = migration.vmid();
@@ -84,16 +95,22 @@ public final class MigrationSource {
     this.progress = progress;
     this.contact = new TargetHeartbeat(target, migration);
     ReplicaHandOver replica =
-        new ReplicaHandOver(at, vmid, there, () -> cluster.replicas(there), terms, progress);
-    this.disks = new OutgoingDisks(at, vmid, there, replica, terms.storages(), progress);
+        factory.replicaHandOverFactory.create(
+            vmid, there, () -> cluster.replicas(there), terms, progress);
+    this.disks =
+        factory.outgoingDisksFactory.create(vmid, there, replica, terms.storages(), progress);
     this.memory =
         new OutgoingMemory(
-            at, migration, there, target, contact, terms, progress, disks, this::askToRun);
-  }
-
-  /** Whether the configuration has a migration's lock. */
-  public static boolean hasLocked(VmConfig config) {
-    return config.get("lock").filter(LOCK::equals).isPresent();
+            settings,
+            processes,
+            migration,
+            there,
+            target,
+            contact,
+            terms,
+            progress,
+            disks,
+            this::askToRun);
   }
 
   /**
@@ -129,7 +146,7 @@ public final class MigrationSource {
 
   private StageResult carryOut(Stage stage) throws InterruptedException {
     if (terms.postCopy() && stage.endsQemu()) {
-      Optional<StageResult> pending = new PostCopy(at, vmid).pending();
+      Optional<StageResult> pending = new PostCopy(processes, vmid).pending();
       if (pending.isPresent()) {
         if (pending.get().answer() == Answer.ENDED) {
           progress.warn(pending.get().why());
@@ -212,7 +229,7 @@ public final class MigrationSource {
     try {
       askToRun();
       disks.note(migration);
-      at.store().handOver(vmid, there);
+      store.handOver(vmid, there);
       progress.line("its configuration is on node '" + there + "' now");
       return StageResult.of(Answer.DONE);
     } catch (IOException unknown) {
@@ -228,14 +245,14 @@ public final class MigrationSource {
   private StageResult settle() throws InterruptedException {
     try {
       if (cluster.quorate()) {
-        Optional<VmConfig> here = at.store().read(vmid);
+        Optional<VmConfig> here = store.read(vmid);
         if (here.isPresent()) {
-          at.store().write(vmid, here.get().with("lock", LOCK));
+          store.write(vmid, here.get().with("lock", ConfigLock.MIGRATE));
           return StageResult.of(Answer.HERE);
         }
-        SortedMap<VmId, NodeName> all = at.store().everywhere();
+        SortedMap<VmId, NodeName> all = store.everywhere();
         NodeName owner = all.get(vmid);
-        if (owner == null || owner.equals(at.settings().node())) {
+        if (owner == null || owner.equals(settings.node())) {
           progress.line("its configuration is on no node: is /etc/pve there?");
           Thread.sleep(RETRY);
           return all.isEmpty()
@@ -304,7 +321,7 @@ public final class MigrationSource {
   private void awaitUnlocked() throws IOException, InterruptedException {
     long end = TargetHeartbeat.now() + UNLOCKED_WITHIN.toMillis();
     while (TargetHeartbeat.now() < end
-        && at.store().read(there, vmid).filter(MigrationSource::hasLocked).isPresent()) {
+        && store.read(there, vmid).filter(ConfigLock::isMigrating).isPresent()) {
       Thread.sleep(POLL);
     }
   }
@@ -315,7 +332,7 @@ public final class MigrationSource {
   private StageResult quit(boolean runs) throws InterruptedException {
     contact.end();
     try {
-      stop.stop(vmid, progress);
+      guestStop.stop(vmid, progress);
       if (runs) {
         disks.keepReplica();
         awaitUnlocked(); // until then the configuration names the former volumes
@@ -337,18 +354,39 @@ public final class MigrationSource {
     }
     disks.release();
     try {
-      Optional<VmConfig> here = at.store().read(vmid);
-      if (here.filter(MigrationSource::hasLocked).isPresent()) {
-        at.store().write(vmid, here.get().without("lock"));
+      Optional<VmConfig> here = store.read(vmid);
+      if (here.filter(ConfigLock::isMigrating).isPresent()) {
+        store.write(vmid, here.get().without("lock"));
       }
-      if (at.process(vmid).isEmpty()) {
-        at.tidy(vmid);
+      if (processes.find(vmid).isEmpty()) {
+        cleanup.afterExit(vmid);
       }
-      at.marks().removeOutgoing(vmid);
+      marks.removeOutgoing(vmid);
       return StageResult.of(Answer.DONE);
     } catch (IOException later) {
       progress.warn("the configuration is unlocked later: " + later.getMessage());
       return new StageResult(Answer.NOT_DONE, String.valueOf(later.getMessage()));
+    }
+  }
+
+  /** Creates instances from the dependencies that they share. */
+  public record Factory(
+      GuestSettings settings,
+      ConfigStore store,
+      QemuProcesses processes,
+      RuntimeCleanup cleanup,
+      Marks marks,
+      Cluster cluster,
+      GuestStop guestStop,
+      OutgoingDisks.Factory outgoingDisksFactory,
+      ReplicaHandOver.Factory replicaHandOverFactory) {
+    public MigrationSource create(
+        Migration migration,
+        Optional<Hardware> hardware,
+        NodeName there,
+        MigrationOptions terms,
+        Progress progress) {
+      return new MigrationSource(this, migration, hardware, there, terms, progress);
     }
   }
 }

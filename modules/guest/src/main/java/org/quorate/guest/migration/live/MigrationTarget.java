@@ -6,25 +6,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Contact;
 import org.quorate.guest.migration.Incoming;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.migration.files.Marks.Mark;
 import org.quorate.guest.migration.files.Marks.Phase;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Guests on their way to this node: what their sources ask for, and what {@link Incoming} says. */
-final class MigrationTarget {
+public final class MigrationTarget {
   private static final Logger log = LoggerFactory.getLogger(MigrationTarget.class);
 
   /** The file was given by an acknowledged write; this node may see it a little later. */
@@ -32,14 +36,28 @@ final class MigrationTarget {
 
   private static final Duration POLL = Duration.ofMillis(2);
 
-  private final Workplace at;
+  private final ConfigStore store;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final Marks marks;
   private final Cluster cluster;
   private final IncomingDisks disks;
   private final IncomingQemu awaited;
   private final Map<MigrationId, Contact> contacts = new ConcurrentHashMap<>();
 
-  MigrationTarget(Workplace at, Cluster cluster, IncomingDisks disks, IncomingQemu awaited) {
-    this.at = at;
+  public MigrationTarget(
+      ConfigStore store,
+      GuestLocker locker,
+      QemuProcesses processes,
+      Marks marks,
+      Cluster cluster,
+      IncomingDisks disks,
+      IncomingQemu awaited) {
+    this.store = store;
+    this.locker = locker;
+    this.processes = processes;
+    this.marks = marks;
+
     this.cluster = cluster;
     this.disks = disks;
     this.awaited = awaited;
@@ -50,8 +68,8 @@ final class MigrationTarget {
   }
 
   /** A migration begins, whose source is heard from now on. */
-  void expect(MigrationId id) throws IOException {
-    contacts.keySet().retainAll(at.marks().allIncoming().values().stream().map(Mark::id).toList());
+  public void expect(MigrationId id) throws IOException {
+    contacts.keySet().retainAll(marks.allIncoming().values().stream().map(Mark::id).toList());
     contacts.put(id, new Contact(true, now()));
   }
 
@@ -64,7 +82,7 @@ final class MigrationTarget {
   }
 
   private Optional<Mark> mine(VmId vmid, MigrationId id) throws IOException {
-    return at.marks().incoming(vmid).filter(mark -> mark.id().equals(id));
+    return marks.incoming(vmid).filter(mark -> mark.id().equals(id));
   }
 
   private Contact contact(Mark mark) {
@@ -79,9 +97,9 @@ final class MigrationTarget {
    */
   Resumption resume(VmId vmid, MigrationId id, boolean mayRun)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       Optional<Mark> mark = mine(vmid, id);
-      if (mark.isEmpty() && disks.has(vmid, id) && at.process(vmid).isEmpty()) {
+      if (mark.isEmpty() && disks.has(vmid, id) && processes.find(vmid).isEmpty()) {
         // It is stopped, and only its disks came.
         if (given(vmid, SEEN_WITHIN)) {
           awaited.unlockNow(vmid);
@@ -147,7 +165,7 @@ final class MigrationTarget {
 
   private boolean given(VmId vmid, Duration limit) throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
-    while (at.store().read(vmid).isEmpty()) {
+    while (store.read(vmid).isEmpty()) {
       if (System.nanoTime() >= end) {
         return false;
       }
@@ -162,15 +180,15 @@ final class MigrationTarget {
    * @return true when it is proven gone; false when the guest is this node's
    */
   boolean drop(VmId vmid, MigrationId id) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      if (at.store().read(vmid).isPresent()) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      if (store.read(vmid).isPresent()) {
         return false;
       }
       Optional<Mark> mark = mine(vmid, id);
-      if (at.process(vmid).isPresent() && !in(mark, Phase.WAITING)) {
+      if (processes.find(vmid).isPresent() && !in(mark, Phase.WAITING)) {
         requireLeftOver(vmid, mark);
       }
-      if (mark.isPresent() || at.process(vmid).isPresent()) {
+      if (mark.isPresent() || processes.find(vmid).isPresent()) {
         log.info("VM {} does not come: its source goes on with it", vmid);
         awaited.end(vmid);
       }
@@ -188,8 +206,8 @@ final class MigrationTarget {
    * @throws IOException when that is not known, or when it belongs to another migration
    */
   private void requireLeftOver(VmId vmid, Optional<Mark> mine) throws IOException {
-    boolean another = mine.isEmpty() && at.marks().incoming(vmid).isPresent();
-    if (another || at.marks().outgoing(vmid).isPresent() || !cluster.quorate()) {
+    boolean another = mine.isEmpty() && marks.incoming(vmid).isPresent();
+    if (another || marks.outgoing(vmid).isPresent() || !cluster.quorate()) {
       throw new IOException("VM " + vmid + " has a QEMU here: ask again");
     }
   }
@@ -203,7 +221,7 @@ final class MigrationTarget {
     if (decision == Incoming.Decision.WAIT) {
       return;
     }
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       Optional<Mark> still = mine(vmid, mark.id());
       if (still.isEmpty()) {
         return;
@@ -232,14 +250,14 @@ final class MigrationTarget {
   }
 
   private Incoming.File file(VmId vmid, Mark mark) throws IOException {
-    Optional<VmConfig> here = at.store().read(vmid);
+    Optional<VmConfig> here = store.read(vmid);
     if (here.isPresent()) {
-      return MigrationSource.hasLocked(here.get()) ? Incoming.File.GIVEN : Incoming.File.BROUGHT;
+      return ConfigLock.isMigrating(here.get()) ? Incoming.File.GIVEN : Incoming.File.BROUGHT;
     }
     boolean released =
-        at.store()
+        store
             .read(mark.other(), vmid)
-            .filter(config -> !MigrationSource.hasLocked(config))
+            .filter(config -> !ConfigLock.isMigrating(config))
             .isPresent();
     return released ? Incoming.File.RELEASED : Incoming.File.ELSEWHERE;
   }

@@ -5,43 +5,86 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.LoggedProgress;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.diskmove.Leftover;
 import org.quorate.guest.diskmove.Leftover.Whereabouts;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
+import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MovedDisks;
 import org.quorate.guest.migration.files.MovedDisks.Disk;
 import org.quorate.guest.migration.files.MovedDisks.Move;
 import org.quorate.guest.migration.files.MovedDisks.Side;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Disks of moves that nobody ends any more: carries out what {@link Leftover} decides. */
-record OrphanedMigrationDisks(
-    Workplace at, Cluster cluster, IncomingDisks disks, IncomingQemu awaited) {
+public final class OrphanedMigrationDisks {
   private static final Logger log = LoggerFactory.getLogger(OrphanedMigrationDisks.class);
 
   /** Whoever works on the guest goes first. */
   private static final Duration NO_WAIT = Duration.ZERO;
+
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocks locks;
+  private final QemuProcesses processes;
+  private final MovedDisks movedDisks;
+  private final Marks marks;
+  private final SourceDiskCleanup sourceDiskCleanup;
+  private final Cluster cluster;
+  private final IncomingDisks disks;
+  private final IncomingQemu awaited;
+
+  public OrphanedMigrationDisks(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocks locks,
+      QemuProcesses processes,
+      MovedDisks movedDisks,
+      Marks marks,
+      SourceDiskCleanup sourceDiskCleanup,
+      Cluster cluster,
+      IncomingDisks disks,
+      IncomingQemu awaited) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.locks = locks;
+    this.processes = processes;
+    this.movedDisks = movedDisks;
+    this.marks = marks;
+    this.sourceDiskCleanup = sourceDiskCleanup;
+
+    this.cluster = cluster;
+    this.disks = disks;
+    this.awaited = awaited;
+  }
 
   /** Looks once; without quorum nobody can say where a guest is. */
   void look() throws IOException, InterruptedException {
     if (!cluster.quorate()) {
       return;
     }
-    for (VmId vmid : at.moves().all(Side.ARRIVING).keySet()) {
+    for (VmId vmid : movedDisks.all(Side.ARRIVING).keySet()) {
       alone(vmid, () -> arriving(vmid));
     }
-    for (Map.Entry<VmId, Move> left : at.moves().all(Side.LEAVING).entrySet()) {
+    for (Map.Entry<VmId, Move> left : movedDisks.all(Side.LEAVING).entrySet()) {
       alone(left.getKey(), () -> left(left.getKey(), left.getValue()));
     }
   }
@@ -51,8 +94,8 @@ record OrphanedMigrationDisks(
   }
 
   private void alone(VmId vmid, Care care) throws InterruptedException {
-    try (GuestLocks.Held held = at.locks().take(vmid, NO_WAIT)) {
-      if (held != null && !at.marks().has(vmid) && at.process(vmid).isEmpty()) {
+    try (GuestLocks.Held held = locks.take(vmid, NO_WAIT)) {
+      if (held != null && !marks.has(vmid) && processes.find(vmid).isEmpty()) {
         care.run();
       }
     } catch (IOException | InvalidInput later) {
@@ -73,17 +116,17 @@ record OrphanedMigrationDisks(
     Whereabouts guest = whereabouts(vmid);
     boolean copied = guest == Whereabouts.AWAY && hasCopies(vmid, move);
     switch (Leftover.left(copied ? Whereabouts.AWAY_WITH_COPY : guest)) {
-      case NAME, FORGET -> new SourceDiskCleanup(at).keep(vmid);
-      case FREE -> new SourceDiskCleanup(at).free(vmid, new LoggedProgress(vmid));
+      case NAME, FORGET -> sourceDiskCleanup.keep(vmid);
+      case FREE -> sourceDiskCleanup.free(vmid, new LoggedProgress(vmid));
       case WAIT -> {}
     }
   }
 
   private Whereabouts whereabouts(VmId vmid) throws IOException {
-    NodeName owner = at.store().everywhere().get(vmid);
-    Optional<VmConfig> config = owner == null ? Optional.empty() : at.store().read(owner, vmid);
-    boolean moving = config.filter(MigrationSource::hasLocked).isPresent();
-    if (at.settings().node().equals(owner)) {
+    NodeName owner = store.everywhere().get(vmid);
+    Optional<VmConfig> config = owner == null ? Optional.empty() : store.read(owner, vmid);
+    boolean moving = config.filter(ConfigLock::isMigrating).isPresent();
+    if (settings.node().equals(owner)) {
       return moving ? Whereabouts.HERE_MOVING : Whereabouts.HERE;
     }
     return moving ? Whereabouts.AWAY_MOVING : Whereabouts.AWAY;
@@ -91,14 +134,13 @@ record OrphanedMigrationDisks(
 
   /** Whether the guest is where it went, lacks nothing there, and uses none of what it left. */
   private boolean hasCopies(VmId vmid, Move move) throws IOException {
-    Optional<VmConfig> there = at.store().read(move.other(), vmid);
+    Optional<VmConfig> there = store.read(move.other(), vmid);
     if (there.isEmpty()) {
       return false;
     }
     Set<VolumeId> named = GuestDisks.named(there.get());
     for (Disk disk : move.disks()) {
-      if (named.contains(disk.volume())
-          && at.storages().definition(disk.volume().storage()).shared()) {
+      if (named.contains(disk.volume()) && storages.definition(disk.volume().storage()).shared()) {
         return false;
       }
     }

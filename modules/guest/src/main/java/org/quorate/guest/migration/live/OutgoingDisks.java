@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.Drive;
@@ -19,15 +21,20 @@ import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.replication.source.ReplicatedDisks;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.storage.node.Storages;
 
 /** Disks that are copied with a running guest that moves to another node. */
-final class OutgoingDisks {
-  private final Workplace at;
+public final class OutgoingDisks {
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages nodeStorages;
+  private final QemuProcesses processes;
+  private final SourceDiskCleanup sourceDiskCleanup;
   private final VmId vmid;
   private final NodeName there;
   private final Progress progress;
@@ -47,26 +54,31 @@ final class OutgoingDisks {
   /** Set once, when the stream was told to go on. */
   private boolean finished;
 
-  OutgoingDisks(
-      Workplace at,
+  private OutgoingDisks(
+      Factory factory,
       VmId vmid,
       NodeName there,
       ReplicaHandOver replica,
       TargetStorages storages,
       Progress progress) {
-    this.at = at;
+    this.settings = factory.settings;
+    this.store = factory.store;
+    this.nodeStorages = factory.nodeStorages;
+    this.processes = factory.processes;
+    this.sourceDiskCleanup = factory.sourceDiskCleanup;
+
     this.vmid = vmid;
     this.there = there;
     this.progress = progress;
     this.replica = replica;
-    this.copied = new CopiedDisks(at, storages);
-    blocks = at.blocks(vmid);
+    this.copied = new CopiedDisks(nodeStorages, storages);
+    blocks = processes.blocks(vmid);
   }
 
   /** What those need that the target makes room for, by their option. */
   SortedMap<String, DiskRequest> rooms() throws IOException {
-    VmConfig config = at.config(vmid);
-    ReplicatedDisks synced = ReplicatedDisks.forMigration(at, vmid, config, there);
+    VmConfig config = store.require(vmid);
+    ReplicatedDisks synced = ReplicatedDisks.forMigration(store, nodeStorages, vmid, config, there);
     replicated = !synced.disks().isEmpty();
     SortedMap<String, DiskRequest> rooms = copied.except(synced.keys(config)).rooms(vmid, config);
     leaving = rooms.keySet();
@@ -102,8 +114,8 @@ final class OutgoingDisks {
    */
   void copy(Mirrors.Peer peer, long bytesPerSecond, BooleanSupplier alive)
       throws IOException, InterruptedException {
-    try (TlsDirectory identity = at.identity();
-        QmpClient qmp = at.qmp(vmid)) {
+    try (TlsDirectory identity = TlsDirectory.of(settings);
+        QmpClient qmp = processes.qmp(vmid)) {
       identity.offer(qmp, Mirrors.TLS, "client");
     }
     for (String key : mirrored) {
@@ -136,7 +148,7 @@ final class OutgoingDisks {
   /** Their copies are whole, and the guest is about to be given away. */
   void note(Migration migration) throws IOException {
     if (!leaving.isEmpty()) {
-      new SourceDiskCleanup(at).note(migration, there, at.config(vmid), leaving);
+      sourceDiskCleanup.note(migration, there, store.require(vmid), leaving);
     }
   }
 
@@ -149,19 +161,36 @@ final class OutgoingDisks {
 
   /** Frees the others. */
   void free() throws IOException {
-    new SourceDiskCleanup(at).free(vmid, progress);
+    sourceDiskCleanup.free(vmid, progress);
   }
 
   /** Ends the copies: the guest stays. */
   void release() throws InterruptedException {
     try {
-      new SourceDiskCleanup(at).keep(vmid);
-      if (at.process(vmid).isPresent()) {
+      sourceDiskCleanup.keep(vmid);
+      if (processes.find(vmid).isPresent()) {
         new Mirrors(blocks).release();
       }
       replica.release();
     } catch (IOException left) {
       progress.warn("a disk is still being copied: " + left.getMessage());
+    }
+  }
+
+  /** Creates instances from the dependencies that they share. */
+  public record Factory(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages nodeStorages,
+      QemuProcesses processes,
+      SourceDiskCleanup sourceDiskCleanup) {
+    public OutgoingDisks create(
+        VmId vmid,
+        NodeName there,
+        ReplicaHandOver replica,
+        TargetStorages storages,
+        Progress progress) {
+      return new OutgoingDisks(this, vmid, there, replica, storages, progress);
     }
   }
 }

@@ -3,6 +3,7 @@ package org.quorate.guest.migration.live;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.migration.Answer;
 import org.quorate.guest.migration.Migration;
@@ -15,7 +16,7 @@ import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -37,7 +38,8 @@ final class OutgoingMemory {
   /** After a stream that broke QEMU needs a moment to let the guest run on. */
   private static final int RECOVERY_LOOKS = 100;
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final QemuProcesses processes;
   private final Migration migration;
   private final VmId vmid;
   private final NodeName there;
@@ -61,7 +63,8 @@ final class OutgoingMemory {
    * @param standsStill told when the guest does and only the last of its memory is on its way
    */
   OutgoingMemory(
-      Workplace at,
+      GuestSettings settings,
+      QemuProcesses processes,
       Migration migration,
       NodeName there,
       Target target,
@@ -70,7 +73,9 @@ final class OutgoingMemory {
       Progress progress,
       OutgoingDisks disks,
       Runnable standsStill) {
-    this.at = at;
+    this.settings = settings;
+    this.processes = processes;
+
     this.migration = migration;
     this.vmid = migration.vmid();
     this.there = there;
@@ -85,7 +90,7 @@ final class OutgoingMemory {
 
   /** What the target is asked for. */
   StreamOptions streamOptions() throws InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       return terms.stream().offeringMultifd(new SendingQemu(qmp).canUseMultifd());
     } catch (IOException silent) {
       return terms.stream(); // prepare() reports a QEMU that does not answer
@@ -98,13 +103,13 @@ final class OutgoingMemory {
   }
 
   private StageResult prepare(boolean encrypted) throws InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
       if (!encrypted) {
         qemu.prepare(there, Optional.empty(), terms);
         return StageResult.of(Answer.DONE);
       }
-      try (TlsDirectory identity = at.identity()) {
+      try (TlsDirectory identity = TlsDirectory.of(settings)) {
         qemu.prepare(there, Optional.of(identity), terms);
       }
       return StageResult.of(Answer.DONE);
@@ -136,7 +141,7 @@ final class OutgoingMemory {
         return copied;
       }
     }
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       new SendingQemu(qmp).send(to);
       return StageResult.of(Answer.DONE);
     } catch (QmpException no) {
@@ -190,7 +195,7 @@ final class OutgoingMemory {
 
   /** {@link Answer#HERE} when the stream waits for the disks. */
   private StageResult watchStream() throws InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
       for (int look = 0; look < LOOKS; look++) {
         Transfer transfer = qemu.transfer();
@@ -261,7 +266,7 @@ final class OutgoingMemory {
 
   /** Ends the stream, unless everything has arrived. */
   StageResult cancel() throws InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
       if (!goesOver) {
         qemu.cancel();
@@ -292,7 +297,7 @@ final class OutgoingMemory {
 
   /** Whether the guest runs on after its stream ended. */
   StageResult check() throws InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
       for (int look = 0; look < RECOVERY_LOOKS; look++) {
         if (qemu.state().equals("running")) {
@@ -310,7 +315,7 @@ final class OutgoingMemory {
   /** Lets the guest run on here. */
   StageResult goOn() throws InterruptedException {
     progress.line("VM " + vmid + " goes on on this node");
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
       if (!qemu.state().equals("running")) {
         qemu.run();
@@ -329,7 +334,7 @@ final class OutgoingMemory {
   /** What it means that somebody did not answer: the guest may have ended meanwhile. */
   StageResult silent(IOException why) {
     try {
-      if (at.process(vmid).isEmpty()) {
+      if (processes.find(vmid).isEmpty()) {
         return new StageResult(Answer.ENDED, "the VM ended during the migration");
       }
     } catch (IOException unreadable) {

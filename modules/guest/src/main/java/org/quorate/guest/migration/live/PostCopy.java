@@ -8,7 +8,7 @@ import org.quorate.guest.migration.Transfer;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Post-copy: the memory that follows a guest which has gone over. Until all of it is there each
  * QEMU has a part of the guest; when their connection ends neither can go on, and both are ended.
  */
-record PostCopy(Workplace at, VmId vmid) {
+record PostCopy(QemuProcesses processes, VmId vmid) {
   private static final Logger log = LoggerFactory.getLogger(PostCopy.class);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final String LOST =
@@ -26,12 +26,12 @@ record PostCopy(Workplace at, VmId vmid) {
   /** On the source: why neither QEMU may be ended as usual; empty when nothing follows any more. */
   Optional<StageResult> pending() throws InterruptedException {
     try {
-      if (at.process(vmid).isEmpty()) {
+      if (processes.find(vmid).isEmpty()) {
         return Optional.empty();
       }
       String status = status();
       if (status.equals(Transfer.TORN)) {
-        var left = at.kill(vmid);
+        var left = processes.kill(vmid);
         return Optional.of(new StageResult(Answer.ENDED, LOST));
       }
       if (!status.equals(Transfer.FOLLOWING)) {
@@ -66,7 +66,7 @@ record PostCopy(Workplace at, VmId vmid) {
   }
 
   private String status() throws IOException, InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       return new ReceivingQemu(qmp).stream();
     }
   }

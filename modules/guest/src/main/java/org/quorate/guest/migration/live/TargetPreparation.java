@@ -1,11 +1,13 @@
 package org.quorate.guest.migration.live;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.Drive;
@@ -15,6 +17,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.migration.files.Marks.Mark;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
@@ -25,7 +28,7 @@ import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -36,11 +39,16 @@ public final class TargetPreparation {
   private static final Logger log = LoggerFactory.getLogger(TargetPreparation.class);
 
   /** Who hears the source from now on. */
-  interface Expected {
+  public interface Expected {
     void hear(MigrationId id) throws IOException;
   }
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final Marks marks;
+  private final CloudInit cloudInit;
   private final GuestStart start;
   private final Cluster cluster;
   private final IncomingDisks disks;
@@ -50,14 +58,25 @@ public final class TargetPreparation {
   /**
    * @param expected told of each migration whose QEMU waits, before its source hears of it
    */
-  TargetPreparation(
-      Workplace at,
+  public TargetPreparation(
+      GuestSettings settings,
+      ConfigStore store,
+      GuestLocker locker,
+      QemuProcesses processes,
+      Marks marks,
+      CloudInit cloudInit,
       GuestStart start,
       Cluster cluster,
       IncomingDisks disks,
       IncomingQemu awaited,
       Expected expected) {
-    this.at = at;
+    this.settings = settings;
+    this.store = store;
+    this.locker = locker;
+    this.processes = processes;
+    this.marks = marks;
+    this.cloudInit = cloudInit;
+
     this.start = start;
     this.cluster = cluster;
     this.disks = disks;
@@ -69,12 +88,12 @@ public final class TargetPreparation {
   private VmConfig leaving(Migration migration) throws IOException {
     VmId vmid = migration.vmid();
     VmConfig config =
-        at.store()
+        store
             .read(migration.source(), vmid)
             .orElseThrow(
                 () -> new Refused("VM " + vmid + " is not on node '" + migration.source() + "'"));
-    if (migration.source().equals(at.settings().node())
-        || config.get("lock").filter(MigrationSource.LOCK::equals).isEmpty()) {
+    if (migration.source().equals(settings.node())
+        || config.get("lock").filter(ConfigLock.MIGRATE::equals).isEmpty()) {
       throw new Refused("VM " + vmid + " is not being migrated from '" + migration.source() + "'");
     }
     return config;
@@ -85,11 +104,11 @@ public final class TargetPreparation {
       throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     VmConfig config = leaving(migration);
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       awaited.endFormer(vmid);
       disks.makeRoom(migration, config, rooms);
       if (disks.in(vmid, migration.id(), config).stream().anyMatch(Drive::isSeed)) {
-        new CloudInit(at).write(vmid, disks.named(vmid, migration.id(), config));
+        cloudInit.write(vmid, disks.named(vmid, migration.id(), config));
       }
     }
   }
@@ -98,15 +117,16 @@ public final class TargetPreparation {
   int openDisks(Migration migration) throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     VmConfig config = leaving(migration);
-    Optional<Mark> mark = at.marks().incoming(vmid);
+    Optional<Mark> mark = marks.incoming(vmid);
     if (mark.isEmpty()) {
-      return disks.open(migration, config, address(at, cluster, Optional.empty()));
+      return disks.open(
+          migration, config, Network.localAddress(settings.node(), cluster, Optional.empty()));
     }
     if (!mark.get().id().equals(migration.id())) {
       throw new Refused("no such migration");
     }
-    try (TlsDirectory identity = at.identity();
-        QmpClient qmp = at.qmp(vmid)) {
+    try (TlsDirectory identity = TlsDirectory.of(settings);
+        QmpClient qmp = processes.qmp(vmid)) {
       identity.offer(qmp, Mirrors.TLS, "server");
       int port =
           new ReceivingQemu(qmp)
@@ -116,7 +136,7 @@ public final class TargetPreparation {
                       .filter(drive -> drive.bus() != Drive.Bus.TPMSTATE && !drive.cdrom())
                       .map(Drive::key)
                       .toList());
-      at.blocks(vmid).answerAtOnce(port);
+      processes.blocks(vmid).answerAtOnce(port);
       return port;
     }
   }
@@ -126,18 +146,18 @@ public final class TargetPreparation {
       throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     VmConfig config = disks.named(vmid, migration.id(), leaving(migration));
-    String address = address(at, cluster, options.network());
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    String address = Network.localAddress(settings.node(), cluster, options.network());
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       awaited.endFormer(vmid);
       Mark mark = new Mark(migration.source(), migration.id());
       boolean listens = false;
       try {
         QemuProcess process =
-            start.await(vmid, config, hardware, () -> at.marks().writeIncoming(vmid, mark));
+            start.await(vmid, config, hardware, () -> marks.writeIncoming(vmid, mark));
         expected.hear(migration.id());
         awaited.expect(vmid, options);
         StreamAddress streamAddress = listen(vmid, address, options);
-        at.blocks(vmid).answerAtOnce(streamAddress.port());
+        processes.blocks(vmid).answerAtOnce(streamAddress.port());
         listens = true;
         log.info(
             "VM {} is awaited from {} on {} by pid {}",
@@ -156,39 +176,14 @@ public final class TargetPreparation {
 
   private StreamAddress listen(VmId vmid, String address, StreamOptions options)
       throws IOException, InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       ReceivingQemu qemu = new ReceivingQemu(qmp);
       if (!options.encrypted()) {
         return qemu.listen(address, Optional.empty(), options);
       }
-      try (TlsDirectory identity = at.identity()) {
+      try (TlsDirectory identity = TlsDirectory.of(settings)) {
         return qemu.listen(address, Optional.of(identity), options);
       }
     }
-  }
-
-  /** This node's in the network that is wanted, or in the cluster's. */
-  public static String address(Workplace at, Cluster cluster, Optional<String> network)
-      throws IOException {
-    if (network.isEmpty()) {
-      return cluster
-          .address(at.settings().node())
-          .orElseThrow(() -> new Refused("this node's address in the cluster is not known"));
-    }
-    Network wanted = Network.parse(network.get());
-    return NetworkInterface.networkInterfaces()
-        .flatMap(NetworkInterface::inetAddresses)
-        .filter(wanted::contains)
-        .map(InetAddress::getHostAddress)
-        .map(text -> text.replaceFirst("%.*", ""))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new Refused(
-                    "node '"
-                        + at.settings().node()
-                        + "' has no address in the migration network '"
-                        + wanted
-                        + "'"));
   }
 }

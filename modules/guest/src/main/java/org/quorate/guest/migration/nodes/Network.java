@@ -1,8 +1,13 @@
 package org.quorate.guest.migration.nodes;
 
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
 
 /**
  * A network in CIDR form: {@code 10.0.0.0/24}, {@code fd00::/64}.
@@ -52,5 +57,30 @@ public record Network(InetAddress base, int bits) {
   @Override
   public String toString() {
     return base.getHostAddress() + "/" + bits;
+  }
+
+  /** This node's in the network that is wanted, or in the cluster's. */
+  public static String localAddress(NodeName node, Cluster cluster, Optional<String> network)
+      throws IOException {
+    if (network.isEmpty()) {
+      return cluster
+          .address(node)
+          .orElseThrow(() -> new Refused("this node's address in the cluster is not known"));
+    }
+    Network wanted = parse(network.get());
+    return NetworkInterface.networkInterfaces()
+        .flatMap(NetworkInterface::inetAddresses)
+        .filter(wanted::contains)
+        .map(InetAddress::getHostAddress)
+        .map(text -> text.replaceFirst("%.*", ""))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new Refused(
+                    "node '"
+                        + node
+                        + "' has no address in the migration network '"
+                        + wanted
+                        + "'"));
   }
 }

@@ -13,6 +13,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
@@ -20,7 +23,6 @@ import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.FoundVolume;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.snapshot.LostSnapshots;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.guest.volume.GuestDisks;
@@ -33,6 +35,7 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeProbe;
 
 /**
@@ -41,16 +44,39 @@ import org.quorate.storage.node.VolumeProbe;
  *
  * <p>A volume of the same name may hold old data. One that is known to be a copy is refused; any
  * other is described in the task, for an administrator to judge.
- *
- * @param forHa whether the HA manager asks, which cannot judge that
  */
-public record MigrationToDisks(
-    Workplace at, MigrationPreconditions conditions, Cluster cluster, boolean forHa) {
+public final class MigrationToDisks {
   /** A person waits, and a local storage that takes longer counts as having the disk. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   /** Block storages round a volume up, at most to an extent of LVM's default size. */
   private static final long ROUNDING_BYTES = 4 << 20;
+
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages nodeStorages;
+  private final RuntimeCleanup cleanup;
+  private final OfflineDiskCopy.Factory offlineDiskCopyFactory;
+  private final MigrationPreconditions conditions;
+  private final Cluster cluster;
+
+  public MigrationToDisks(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages nodeStorages,
+      RuntimeCleanup cleanup,
+      OfflineDiskCopy.Factory offlineDiskCopyFactory,
+      MigrationPreconditions conditions,
+      Cluster cluster) {
+    this.settings = settings;
+    this.store = store;
+    this.nodeStorages = nodeStorages;
+    this.cleanup = cleanup;
+    this.offlineDiskCopyFactory = offlineDiskCopyFactory;
+
+    this.conditions = conditions;
+    this.cluster = cluster;
+  }
 
   /**
    * Call with the guest's lock held.
@@ -59,7 +85,12 @@ public record MigrationToDisks(
    * @throws Refused if the target lacks one of the missing disks too, or has only a copy of it
    */
   boolean run(
-      VmId vmid, VmConfig config, NodeName target, MigrationOptions terms, Progress progress)
+      VmId vmid,
+      VmConfig config,
+      NodeName target,
+      MigrationOptions terms,
+      boolean forHa,
+      Progress progress)
       throws IOException, InterruptedException {
     Set<VolumeId> local = local(vmid, config);
     Set<VolumeId> absent = absent(local);
@@ -81,7 +112,7 @@ public record MigrationToDisks(
                   vmid,
                   disks.getFirst().key(),
                   disks.getFirst().volume().orElseThrow(),
-                  at.settings().node(),
+                  settings.node(),
                   vmid));
     }
     requireOnTarget(vmid, disks, target);
@@ -101,20 +132,21 @@ public record MigrationToDisks(
     warnOfMounts(disks, progress);
     if (copies) {
       Set<String> keys = away.stream().map(Drive::key).collect(Collectors.toSet());
-      new OfflineDiskCopy(at, cluster, new CopiedDisks(at, terms.storages(), keys), terms)
+      offlineDiskCopyFactory
+          .create(new CopiedDisks(nodeStorages, terms.storages(), keys), terms)
           .run(vmid, config, target, progress);
     } else {
       for (VolumeId seed : local) { // a failed start made it, and the next start makes it again
-        at.storages().freeReplaced(seed, vmid);
+        nodeStorages.freeReplaced(seed, vmid);
       }
-      at.store().handOver(vmid, target);
-      at.tidy(vmid);
+      store.handOver(vmid, target);
+      cleanup.afterExit(vmid);
     }
     return true;
   }
 
   private Set<VolumeId> local(VmId vmid, VmConfig config) throws IOException {
-    StorageConfig storages = at.storages().config();
+    StorageConfig storages = nodeStorages.config();
     Set<VolumeId> local = new HashSet<>(GuestDisks.owned(vmid, LostSnapshots.without(config)));
     local.removeIf(volume -> storages.storage(volume.storage()).filter(s -> !s.shared()).isEmpty());
     return local;
@@ -122,13 +154,13 @@ public record MigrationToDisks(
 
   /** Those that this node certainly lacks; a storage that is only down may well have its disks. */
   private Set<VolumeId> absent(Set<VolumeId> local) throws IOException, InterruptedException {
-    StorageConfig storages = at.storages().config();
+    StorageConfig storages = nodeStorages.config();
     Map<VolumeId, VolumeProbe.Access> asked = new HashMap<>();
     local.forEach(volume -> asked.put(volume, VolumeProbe.Access.READ));
     Set<VolumeId> absent = new HashSet<>();
-    for (var probed : at.storages().probe().probeAfresh(asked, LIMIT).entrySet()) {
+    for (var probed : nodeStorages.probe().probeAfresh(asked, LIMIT).entrySet()) {
       var nodes = storages.storage(probed.getKey().storage()).orElseThrow().nodes();
-      boolean notForThisNode = !nodes.isEmpty() && !nodes.contains(at.settings().node());
+      boolean notForThisNode = !nodes.isEmpty() && !nodes.contains(settings.node());
       if (notForThisNode || probed.getValue().state() == VolumeProbe.State.MISSING) {
         absent.add(probed.getKey());
       }
@@ -149,8 +181,7 @@ public record MigrationToDisks(
           throw new Refused(
               ("cannot migrate VM %s: disk %s ('%s') is not on node '%s', %s. Migrate the VM to the"
                       + " node that has the disk, or detach it with 'qm set %s --delete %s'")
-                  .formatted(
-                      vmid, disk.key(), volume, at.settings().node(), there, vmid, disk.key()));
+                  .formatted(vmid, disk.key(), volume, settings.node(), there, vmid, disk.key()));
         }
       }
     }
@@ -160,7 +191,7 @@ public record MigrationToDisks(
     VolumeId volume = disk.volume().orElseThrow();
     String subject =
         "cannot migrate VM %s: disk %s ('%s') is not on node '%s', "
-            .formatted(vmid, disk.key(), volume, at.settings().node());
+            .formatted(vmid, disk.key(), volume, settings.node());
     String remedy =
         ". Check that storage '%s' is mounted here, or migrate the VM to the node that has the disk"
             .formatted(volume.storage());
@@ -208,7 +239,7 @@ public record MigrationToDisks(
     for (Drive disk : disks) {
       StorageDefinition storage = storage(disk.volume().orElseThrow());
       if (storage.isDirectory()
-          && storage.refusal(at.settings().node()).isEmpty()
+          && storage.refusal(settings.node()).isEmpty()
           && storage.option("is_mountpoint").filter(value -> !Flag.isOff(value)).isEmpty()) {
         unsure.add(storage.id().toString());
       }
@@ -218,12 +249,12 @@ public record MigrationToDisks(
       progress.line(
           ("WARN: storage '%s' has no 'is_mountpoint'. If it is only unmounted on node '%s', the"
                   + " VM's current data is there: check the last change before you start the VM")
-              .formatted(storage, at.settings().node()));
+              .formatted(storage, settings.node()));
     }
   }
 
   private StorageDefinition storage(VolumeId volume) throws IOException {
-    return at.storages().config().storage(volume.storage()).orElseThrow();
+    return nodeStorages.config().storage(volume.storage()).orElseThrow();
   }
 
   private static Set<VolumeId> union(Set<VolumeId> one, Set<VolumeId> other) {

@@ -4,7 +4,11 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
@@ -12,12 +16,10 @@ import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
-import org.quorate.guest.migration.live.MigrationSource;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.migration.tls.TlsDirectory;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -25,25 +27,48 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /**
  * A stopped guest that moves with copies of its disks, whatever they lie on here and there. Until
  * all of them are on the other node's disks the guest is this node's as it was.
  */
-record OfflineDiskCopy(Workplace at, Cluster cluster, CopiedDisks copied, MigrationOptions terms) {
+public final class OfflineDiskCopy {
   private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final RuntimeCleanup cleanup;
+  private final Cluster cluster;
+  private final SourceDiskCleanup sourceDiskCleanup;
+  private final DiskCopy diskCopy;
+  private final CopiedDisks copied;
+  private final MigrationOptions terms;
+
+  private OfflineDiskCopy(Factory factory, CopiedDisks copied, MigrationOptions terms) {
+    this.settings = factory.settings;
+    this.store = factory.store;
+    this.storages = factory.storages;
+    this.cleanup = factory.cleanup;
+    this.cluster = factory.cluster;
+    this.sourceDiskCleanup = factory.sourceDiskCleanup;
+    this.diskCopy = factory.diskCopy;
+
+    this.copied = copied;
+    this.terms = terms;
+  }
 
   /** Call with the guest's lock held. */
   void run(VmId vmid, VmConfig config, NodeName there, Progress progress)
       throws IOException, InterruptedException {
-    Migration migration =
-        new Migration(vmid, MigrationId.of(RANDOM.nextLong()), at.settings().node());
+    Migration migration = new Migration(vmid, MigrationId.of(RANDOM.nextLong()), settings.node());
     Target target = cluster.target(there);
     SortedMap<String, DiskRequest> rooms = copied.rooms(vmid, config);
-    SourceDiskCleanup left = new SourceDiskCleanup(at);
+    SourceDiskCleanup left = sourceDiskCleanup;
     boolean gone = false;
     try {
-      at.store().write(vmid, config.with("lock", MigrationSource.LOCK));
+      store.write(vmid, config.with("lock", ConfigLock.MIGRATE));
 
       target.makeRoom(migration, rooms);
       Mirrors.Peer peer =
@@ -64,7 +89,7 @@ record OfflineDiskCopy(Workplace at, Cluster cluster, CopiedDisks copied, Migrat
         stay(migration, target, config, progress);
       }
     }
-    at.tidy(vmid);
+    cleanup.afterExit(vmid);
     try {
       var settled = target.resume(migration);
     } catch (Refused | IOException later) {
@@ -76,9 +101,9 @@ record OfflineDiskCopy(Workplace at, Cluster cluster, CopiedDisks copied, Migrat
   /** A write of which nobody knows whether it was done is done when the file is not here. */
   private boolean give(VmId vmid, NodeName there) throws IOException {
     try {
-      at.store().handOver(vmid, there);
+      store.handOver(vmid, there);
     } catch (IOException unknown) {
-      if (at.store().read(vmid).isPresent() || !there.equals(at.store().everywhere().get(vmid))) {
+      if (store.read(vmid).isPresent() || !there.equals(store.everywhere().get(vmid))) {
         throw unknown;
       }
     }
@@ -88,9 +113,9 @@ record OfflineDiskCopy(Workplace at, Cluster cluster, CopiedDisks copied, Migrat
   private void stay(Migration migration, Target target, VmConfig config, Progress progress)
       throws IOException {
     VmId vmid = migration.vmid();
-    if (at.store().read(vmid).isPresent()) {
-      at.store().write(vmid, config);
-      new SourceDiskCleanup(at).keep(vmid);
+    if (store.read(vmid).isPresent()) {
+      store.write(vmid, config);
+      sourceDiskCleanup.keep(vmid);
     }
     try {
       var dropped = target.drop(migration);
@@ -107,12 +132,26 @@ record OfflineDiskCopy(Workplace at, Cluster cluster, CopiedDisks copied, Migrat
     }
     VolumeId id = drive.volume().orElseThrow();
     Volume volume =
-        at.storages().find(id).orElseThrow(() -> new IOException("'" + id + "' does not exist"));
+        storages.find(id).orElseThrow(() -> new IOException("'" + id + "' does not exist"));
     progress.line(key + ": copying '" + id + "' to node '" + peer.name() + "' (NBD, TLS)");
-    DiskCopy copy = new DiskCopy(at);
+    DiskCopy copy = diskCopy;
     try (DiskCopy.Source source = copy.open(volume, Optional.empty());
-        TlsDirectory identity = at.identity()) {
+        TlsDirectory identity = TlsDirectory.of(settings)) {
       copy.send(key, source.arguments(), peer, identity, terms.bytesPerSecond(), progress);
+    }
+  }
+
+  /** Creates instances from the dependencies that they share. */
+  public record Factory(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      RuntimeCleanup cleanup,
+      Cluster cluster,
+      SourceDiskCleanup sourceDiskCleanup,
+      DiskCopy diskCopy) {
+    public OfflineDiskCopy create(CopiedDisks copied, MigrationOptions terms) {
+      return new OfflineDiskCopy(this, copied, terms);
     }
   }
 }

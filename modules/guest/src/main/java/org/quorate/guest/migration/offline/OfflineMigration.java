@@ -1,48 +1,99 @@
 package org.quorate.guest.migration.offline;
 
 import java.io.IOException;
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.replica.IncompleteFailover;
+import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.replication.source.ReplicatedDisks;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.storage.node.Storages;
 
-/**
- * Gives stopped guests to other nodes.
- *
- * @param forHa whether the HA manager asks, and no administrator reads the task's log
- */
-public record OfflineMigration(
-    Workplace at, MigrationPreconditions conditions, Cluster cluster, boolean forHa) {
+/** Gives stopped guests to other nodes. */
+public final class OfflineMigration {
+
+  private final ConfigStore store;
+  private final Storages storages;
+  private final LocalReplicas replicas;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final RuntimeCleanup cleanup;
+  private final BootQueue bootQueue;
+  private final MigrationToDisks migrationToDisks;
+  private final IncompleteFailover incompleteFailover;
+  private final ReplicaHandOver.Factory replicaHandOverFactory;
+  private final OfflineDiskCopy.Factory offlineDiskCopyFactory;
+  private final MigrationPreconditions conditions;
+  private final Cluster cluster;
+
+  public OfflineMigration(
+      ConfigStore store,
+      Storages storages,
+      LocalReplicas replicas,
+      GuestLocker locker,
+      QemuProcesses processes,
+      RuntimeCleanup cleanup,
+      BootQueue bootQueue,
+      MigrationToDisks migrationToDisks,
+      IncompleteFailover incompleteFailover,
+      ReplicaHandOver.Factory replicaHandOverFactory,
+      OfflineDiskCopy.Factory offlineDiskCopyFactory,
+      MigrationPreconditions conditions,
+      Cluster cluster) {
+    this.store = store;
+    this.storages = storages;
+    this.replicas = replicas;
+    this.locker = locker;
+    this.processes = processes;
+    this.cleanup = cleanup;
+    this.bootQueue = bootQueue;
+    this.migrationToDisks = migrationToDisks;
+    this.incompleteFailover = incompleteFailover;
+    this.replicaHandOverFactory = replicaHandOverFactory;
+    this.offlineDiskCopyFactory = offlineDiskCopyFactory;
+
+    this.conditions = conditions;
+    this.cluster = cluster;
+  }
+
   /** As {@link Guests#move}; disks are copied when the terms say so. */
   public void run(
-      VmId vmid, NodeName target, MigrationOptions terms, boolean ignoreLock, Progress progress)
+      VmId vmid,
+      NodeName target,
+      MigrationOptions terms,
+      boolean ignoreLock,
+      boolean forHa,
+      Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) {
-      VmConfig config = at.config(vmid);
-      Workplace.requireUnlocked(vmid, config, ignoreLock);
-      if (at.process(vmid).isPresent()) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      VmConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, ignoreLock);
+      if (processes.find(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down before moving it");
       }
-      if (at.replicas().has(vmid)) { // taking the lock could not make it the guest's disks
-        new IncompleteFailover(at).handOver(vmid, target, progress);
+      if (replicas.has(vmid)) { // taking the lock could not make it the guest's disks
+        incompleteFailover.handOver(vmid, target, progress);
         return;
       }
-      if (!new MigrationToDisks(at, conditions, cluster, forHa)
-          .run(vmid, config, target, terms, progress)) {
+      if (!migrationToDisks.run(vmid, config, target, terms, forHa, progress)) {
         withDisks(vmid, config, target, terms, progress);
       }
-      at.bootQueue().settle(vmid);
+      bootQueue.settle(vmid);
       progress.line("VM " + vmid + " is on node '" + target + "' now");
     }
   }
@@ -55,15 +106,15 @@ public record OfflineMigration(
     } else {
       conditions.requireReachableDisks(vmid, config, target);
     }
-    CopiedDisks copied = new CopiedDisks(at, terms.storages());
+    CopiedDisks copied = new CopiedDisks(storages, terms.storages());
     if (conditions.syncsReplica(vmid, config, target)) {
       toReplica(vmid, config, target, copied, terms, progress);
     } else if (!conditions.localDrives(vmid, config).isEmpty() || copied.renames(vmid, config)) {
       conditions.requireNoSnapshots(config);
-      new OfflineDiskCopy(at, cluster, copied, terms).run(vmid, config, target, progress);
+      offlineDiskCopyFactory.create(copied, terms).run(vmid, config, target, progress);
     } else {
-      at.store().handOver(vmid, target);
-      at.tidy(vmid);
+      store.handOver(vmid, target);
+      cleanup.afterExit(vmid);
     }
   }
 
@@ -78,18 +129,19 @@ public record OfflineMigration(
       throws IOException, InterruptedException {
     progress.line("bringing the VM's replica on node '" + target + "' up to date");
     ReplicaHandOver replica =
-        new ReplicaHandOver(at, vmid, target, () -> cluster.replicas(target), terms, progress);
+        replicaHandOverFactory.create(
+            vmid, target, () -> cluster.replicas(target), terms, progress);
     replica.finish(() -> cluster.online().contains(target), false);
-    CopiedDisks others = copied.except(ReplicatedDisks.of(at, config, target).keys(config));
+    CopiedDisks others = copied.except(ReplicatedDisks.of(storages, config, target).keys(config));
     try {
       if (others.of(vmid, config).isEmpty()) {
-        at.store().handOver(vmid, target);
-        at.tidy(vmid);
+        store.handOver(vmid, target);
+        cleanup.afterExit(vmid);
       } else {
-        new OfflineDiskCopy(at, cluster, others, terms).run(vmid, config, target, progress);
+        offlineDiskCopyFactory.create(others, terms).run(vmid, config, target, progress);
       }
     } finally {
-      if (at.store().read(target, vmid).isPresent()) {
+      if (store.read(target, vmid).isPresent()) {
         var recorded = replica.keepAsReplica();
       } else {
         replica.release();

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.model.NodeName;
@@ -151,5 +152,10 @@ public final class TlsDirectory implements AutoCloseable {
       }
     }
     Files.deleteIfExists(directory);
+  }
+
+  /** This node's certificate as QEMU reads it; close it when QEMU has. */
+  public static TlsDirectory of(GuestSettings settings) throws IOException {
+    return of(settings.run(), settings.nodes(), settings.node());
   }
 }

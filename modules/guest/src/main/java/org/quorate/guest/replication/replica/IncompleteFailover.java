@@ -1,8 +1,10 @@
 package org.quorate.guest.replication.replica;
 
 import java.io.IOException;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.files.ReplicaCatalogs;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -14,7 +16,18 @@ import org.quorate.model.replication.ReplicaState;
  * A guest that failed over to a replica which turned out to lack a disk. It never ran here, so it
  * can go on to another replica, or back to its former node, without losing anything.
  */
-public record IncompleteFailover(Workplace at) {
+public final class IncompleteFailover {
+
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final RuntimeCleanup cleanup;
+
+  public IncompleteFailover(GuestSettings settings, ConfigStore store, RuntimeCleanup cleanup) {
+    this.settings = settings;
+    this.store = store;
+    this.cleanup = cleanup;
+  }
+
   public static String advice(VmId vmid) {
     return "VM "
         + vmid
@@ -25,13 +38,13 @@ public record IncompleteFailover(Workplace at) {
   /** Gives the guest to a node that has its disks. Call with its lock held. */
   public void handOver(VmId vmid, NodeName target, Progress progress)
       throws IOException, InterruptedException {
-    ReplicaCatalogs catalogs = at.store().catalogs();
+    ReplicaCatalogs catalogs = store.catalogs();
     boolean former =
         catalogs.read(vmid).flatMap(ReplicaCatalog::owner).filter(target::equals).isPresent();
     boolean complete =
         catalogs
             .lookup()
-            .of(vmid, at.settings().node())
+            .of(vmid, settings.node())
             .flatMap(replicas -> replicas.on(target))
             .filter(ReplicaState::canStart)
             .isPresent();
@@ -41,7 +54,7 @@ public record IncompleteFailover(Workplace at) {
     progress.line(
         "the replica on this node lacks a disk: VM %s continues from the disks on node '%s'"
             .formatted(vmid, target));
-    at.store().handOver(vmid, target);
-    at.tidy(vmid);
+    store.handOver(vmid, target);
+    cleanup.afterExit(vmid);
   }
 }

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
-import org.quorate.guest.migration.live.MigrationSource;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
@@ -149,7 +149,7 @@ public final class LocalReplicas {
     if (whole.isEmpty() || kept.replica().phase() == Phase.COMPLETE) {
       return kept.disks();
     }
-    if (store.read(guest).filter(MigrationSource::hasLocked).isPresent()) {
+    if (store.read(guest).filter(ConfigLock::isMigrating).isPresent()) {
       return kept
           .disks(); // it was checked a moment ago, and the guest may have written to it since
     }

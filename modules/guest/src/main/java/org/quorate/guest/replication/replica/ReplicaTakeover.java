@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.Drive;
@@ -17,7 +18,6 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.lifecycle.Hibernation;
-import org.quorate.guest.migration.live.MigrationSource;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.files.Holdings;
@@ -68,7 +68,7 @@ record ReplicaTakeover(
     Optional<RecoveryPoint> listed =
         catalog.point(node, catalog.listedId(node, whole.id(), whole.seconds()));
     // A node of an earlier release lists no points; the guest's age tells whose replica it made.
-    boolean migrated = MigrationSource.hasLocked(config);
+    boolean migrated = ConfigLock.isMigrating(config);
     boolean sameGuest = listed.isPresent() || migrated || whole.seconds() >= disks.createdSeconds();
     // After a cancelled migration the guest never left, and has written since the point.
     boolean arrived = !catalog.owner().equals(Optional.of(node));

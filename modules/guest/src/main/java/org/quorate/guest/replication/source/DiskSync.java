@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.SentDisk;
@@ -20,8 +21,8 @@ import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.files.StillDisks;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -29,10 +30,12 @@ import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
+import org.quorate.storage.node.Storages;
 
 /** One disk in one round of replication: what it starts from, its bitmaps, and its transfer. */
 final class DiskSync {
-  private final Workplace at;
+  private final Storages storages;
+  private final LocalReplicas replicas;
   private final VmId vmid;
   private final int job;
   private final Disk disk;
@@ -61,21 +64,25 @@ final class DiskSync {
    * @param identity the disk's, from the catalog
    */
   DiskSync(
-      Workplace at,
+      GuestSettings settings,
+      Storages storages,
+      LocalReplicas replicas,
       Replication.Wish wish,
       Disk disk,
       PointInTimeDisks open,
       boolean idle,
       String identity,
       Progress progress) {
-    this.at = at;
+    this.storages = storages;
+    this.replicas = replicas;
+
     this.vmid = wish.guest();
     this.job = wish.job();
     this.disk = disk;
     this.open = open;
     this.idle = idle;
     this.identity = identity;
-    this.stored = new StoredChanges(at, vmid, disk.volume(), job, progress);
+    this.stored = new StoredChanges(settings, storages, vmid, disk.volume(), job, progress);
   }
 
   String key() {
@@ -156,7 +163,7 @@ final class DiskSync {
   }
 
   private Path path() throws IOException {
-    return at.storages().path(disk.volume().id());
+    return storages.path(disk.volume().id());
   }
 
   /** Whether only its file's modification time tells that it has not changed. */
@@ -165,7 +172,7 @@ final class DiskSync {
   }
 
   private boolean isUnchanged(Point since) throws IOException {
-    return isStill() && at.replicas().still().isSame(vmid, since, copy().volume(), path());
+    return isStill() && replicas.still().isSame(vmid, since, copy().volume(), path());
   }
 
   /** Has the storage track changes; call before the point is taken. */
@@ -178,7 +185,7 @@ final class DiskSync {
   /** Tracks changes from the point on; call while it is being taken. */
   void mark(Point point) throws IOException, InterruptedException {
     if (isStill()) {
-      at.replicas().still().note(vmid, point, copy().volume(), path());
+      replicas.still().note(vmid, point, copy().volume(), path());
     }
     if (disk.seen()) {
       Bitmaps bitmaps = new Bitmaps(open.blocks(disk));

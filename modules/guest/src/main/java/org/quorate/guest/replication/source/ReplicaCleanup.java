@@ -3,13 +3,15 @@ package org.quorate.guest.replication.source;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ReplicaCatalogs;
-import org.quorate.guest.migration.live.MigrationSource;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.files.SourceTokens;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -17,13 +19,35 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.RecoveryPoint;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /** Removes a guest's replicas from other nodes. */
-public record ReplicaCleanup(Workplace at, Cluster cluster) {
+public final class ReplicaCleanup {
+
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final Cluster cluster;
+
+  public ReplicaCleanup(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocker locker,
+      Cluster cluster) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+
+    this.cluster = cluster;
+  }
+
   /** Removes the replica of one of this node's guests. It stops counting before it is freed. */
   void remove(VmId vmid, NodeName target) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = at.lock(vmid)) { // a migration may be about to use the replica
-      if (MigrationSource.hasLocked(at.config(vmid))) {
+    try (GuestLocks.Held held = locker.lock(vmid)) { // a migration may be about to use the replica
+      if (ConfigLock.isMigrating(store.require(vmid))) {
         throw new Refused("VM " + vmid + " is being migrated: its replica is removed later");
       }
       removeLocked(vmid, target);
@@ -31,17 +55,17 @@ public record ReplicaCleanup(Workplace at, Cluster cluster) {
   }
 
   private void removeLocked(VmId vmid, NodeName target) throws IOException {
-    ReplicaCatalogs catalogs = at.store().catalogs();
+    ReplicaCatalogs catalogs = store.catalogs();
     // The point stays listed without disks, so that a destroy still finds it if this fails.
     var emptied =
         catalogs.change(
             vmid,
             now -> now.reported(target, now.replica(target).map(RecoveryPoint::id), Set.of()));
     List<VolumeId> volumes =
-        ReplicatedDisks.of(at, at.config(vmid), target).disks().stream()
+        ReplicatedDisks.of(storages, store.require(vmid), target).disks().stream()
             .map(disk -> VolumeId.parse(disk.volume()))
             .toList();
-    try (SourceTokens tokens = SourceTokens.place(at.storages(), at.settings().node(), volumes)) {
+    try (SourceTokens tokens = SourceTokens.place(storages, settings.node(), volumes)) {
       cluster.replicas(target).remove(vmid);
     }
     var gone = catalogs.change(vmid, now -> now.without(target));
@@ -49,13 +73,13 @@ public record ReplicaCleanup(Workplace at, Cluster cluster) {
 
   /** Has the nodes that keep replicas of a guest that was just destroyed remove them now. */
   public void afterDestroy(VmId vmid, Progress progress) throws IOException {
-    CleanupNotes notes = at.store().catalogs().notes();
+    CleanupNotes notes = store.catalogs().notes();
     for (NodeName node : notes.withObsoleteReplica(vmid)) {
       try {
         if (!cluster.online().contains(node)) {
           throw new Refused("it is offline");
         }
-        if (!node.equals(at.settings().node())) {
+        if (!node.equals(settings.node())) {
           cluster.replicas(node).remove(vmid);
           progress.line("removed the replica on node '" + node + "'");
         }

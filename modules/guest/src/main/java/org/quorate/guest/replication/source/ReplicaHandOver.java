@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.process.Polling;
 import org.quorate.guest.replication.Point;
@@ -14,7 +16,7 @@ import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.Round;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -28,7 +30,10 @@ import org.quorate.model.VmId;
 public final class ReplicaHandOver {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final LocalReplicas replicas;
+  private final ReplicaSource.Factory replicaSourceFactory;
   private final VmId vmid;
   private final NodeName target;
   private final Supplier<ReplicaHost> way;
@@ -41,14 +46,18 @@ public final class ReplicaHandOver {
   /** What this node's disks are once the guest has left; set by {@link #finish}. */
   private @Nullable Holding left;
 
-  public ReplicaHandOver(
-      Workplace at,
+  private ReplicaHandOver(
+      Factory factory,
       VmId vmid,
       NodeName target,
       Supplier<ReplicaHost> way,
       MigrationOptions terms,
       Progress progress) {
-    this.at = at;
+    this.settings = factory.settings;
+    this.store = factory.store;
+    this.replicas = factory.replicas;
+    this.replicaSourceFactory = factory.replicaSourceFactory;
+
     this.vmid = vmid;
     this.target = target;
     this.way = way;
@@ -83,7 +92,7 @@ public final class ReplicaHandOver {
   public void release() throws IOException {
     if (left != null) {
       left = null;
-      var unused = at.store().catalogs().change(vmid, now -> now.without(at.settings().node()));
+      var unused = store.catalogs().change(vmid, now -> now.without(settings.node()));
     }
     ReplicaSource last = prepared;
     prepared = null;
@@ -116,8 +125,7 @@ public final class ReplicaHandOver {
     ReplicaSource last = run(ready == null ? source(alive, true, open) : ready);
     awaitApplied(last.point(), alive);
     left = new Holding(job(), shows(last.point()), last.copied(), List.of());
-    var unused =
-        at.store().catalogs().change(vmid, now -> now.leaving(at.settings().node(), target));
+    var unused = store.catalogs().change(vmid, now -> now.leaving(settings.node(), target));
   }
 
   /**
@@ -128,7 +136,7 @@ public final class ReplicaHandOver {
    */
   public boolean keepAsReplica() throws IOException {
     Holding record = left;
-    return record != null && at.replicas().leave(vmid, record);
+    return record != null && replicas.leave(vmid, record);
   }
 
   private void awaitApplied(Point point, BooleanSupplier alive)
@@ -143,7 +151,7 @@ public final class ReplicaHandOver {
   }
 
   private int job() throws IOException {
-    return ReplicatedDisks.job(at, vmid, target)
+    return ReplicatedDisks.job(store, vmid, target)
         .orElseThrow(() -> new Refused("the replication job of VM " + vmid + " was removed"));
   }
 
@@ -164,7 +172,7 @@ public final class ReplicaHandOver {
             true,
             still,
             inPlace);
-    return new ReplicaSource(at, wish, way.get(), () -> {}, progress);
+    return replicaSourceFactory.create(wish, way.get(), () -> {}, progress);
   }
 
   private static ReplicaSource run(ReplicaSource source) throws IOException, InterruptedException {
@@ -173,5 +181,21 @@ public final class ReplicaHandOver {
       throw new IOException("the VM's replica is not up to date: " + end.reason());
     }
     return source;
+  }
+
+  /** Creates instances from the dependencies that they share. */
+  public record Factory(
+      GuestSettings settings,
+      ConfigStore store,
+      LocalReplicas replicas,
+      ReplicaSource.Factory replicaSourceFactory) {
+    public ReplicaHandOver create(
+        VmId vmid,
+        NodeName target,
+        Supplier<ReplicaHost> way,
+        MigrationOptions terms,
+        Progress progress) {
+      return new ReplicaHandOver(this, vmid, target, way, terms, progress);
+    }
   }
 }

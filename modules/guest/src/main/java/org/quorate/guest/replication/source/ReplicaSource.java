@@ -14,7 +14,10 @@ import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.LockWaiters;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.files.ReplicaCatalogs;
@@ -31,9 +34,10 @@ import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.replication.replica.IncompleteFailover;
+import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
 import org.quorate.guest.runtime.GuestFreeze;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.model.InvalidInput;
@@ -46,18 +50,26 @@ import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 
 /**
  * One round of a guest's replication, its source: carries out what {@link Round} decides. The
  * guest's lock is held while its disks are open here; whoever waits for it gets it soon.
  */
-final class ReplicaSource {
+public final class ReplicaSource {
   private static final Duration PAUSE = Duration.ofMillis(300);
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final LocalReplicas replicas;
+  private final LockWaiters lockWaiters;
+  private final QemuProcesses processes;
+  private final GuestFreeze guestFreeze;
+  private final PointInTimeDisks.Factory pointInTimeDisksFactory;
   private final Replication.Wish wish;
   private final VmId vmid;
   private final ReplicaHost host;
@@ -82,13 +94,21 @@ final class ReplicaSource {
   /**
    * @param lock of the guest
    */
-  ReplicaSource(
-      Workplace at,
+  private ReplicaSource(
+      Factory factory,
       Replication.Wish wish,
       ReplicaHost host,
       GuestLocks.Held lock,
       Progress progress) {
-    this.at = at;
+    this.settings = factory.settings;
+    this.store = factory.store;
+    this.storages = factory.storages;
+    this.replicas = factory.replicas;
+    this.lockWaiters = factory.lockWaiters;
+    this.processes = factory.processes;
+    this.guestFreeze = factory.guestFreeze;
+    this.pointInTimeDisksFactory = factory.pointInTimeDisksFactory;
+
     this.wish = wish;
     this.vmid = wish.guest();
     this.host = host;
@@ -185,11 +205,11 @@ final class ReplicaSource {
   }
 
   private boolean isWanted() {
-    return !wish.migrating() && at.courtesy().isWanted(vmid);
+    return !wish.migrating() && lockWaiters.isWanted(vmid);
   }
 
   private ReplicaCatalog change(UnaryOperator<ReplicaCatalog> change) throws IOException {
-    return at.store()
+    return store
         .catalogs()
         .change(vmid, change)
         .orElseThrow(() -> new Refused("VM " + vmid + " is no longer on this node"));
@@ -222,14 +242,14 @@ final class ReplicaSource {
 
   /** Opens the disks, and has the other node make room and listen. */
   private void open() throws IOException, InterruptedException {
-    if (at.replicas().has(vmid)) {
+    if (replicas.has(vmid)) {
       throw new Refused(IncompleteFailover.advice(vmid));
     }
-    ReplicatedDisks wanted = ReplicatedDisks.of(at, at.config(vmid), wish.target());
+    ReplicatedDisks wanted = ReplicatedDisks.of(storages, store.require(vmid), wish.target());
     if (!wish.migrating() && !wanted.obstacles().isEmpty()) {
       throw new Refused(wanted.obstacles().getFirst());
     }
-    NodeName node = at.settings().node();
+    NodeName node = settings.node();
     List<String> volumes = wanted.disks().stream().map(LocalDisks.Disk::volume).toList();
     ReplicaCatalog catalog =
         change(
@@ -251,7 +271,7 @@ final class ReplicaSource {
         .forEach(d -> bytes.computeIfPresent(d.volume(), (v, b) -> Math.max(b, d.bytes())));
     var listed =
         change(now -> now.sending(wish.target(), wish.job(), point.id(), point.seconds(), bytes));
-    announce(new Arrival(vmid, at.settings().node(), wish.job(), point, copied()));
+    announce(new Arrival(vmid, settings.node(), wish.job(), point, copied()));
   }
 
   private List<DiskSync> openDisks(ReplicatedDisks wanted, ReplicaCatalog catalog)
@@ -259,11 +279,11 @@ final class ReplicaSource {
     List<Disk> drives = new ArrayList<>();
     List<Disk> detached = new ArrayList<>();
     for (LocalDisks.Disk disk : wanted.disks()) {
-      Optional<Volume> volume = at.storages().find(VolumeId.parse(disk.volume()));
+      Optional<Volume> volume = storages.find(VolumeId.parse(disk.volume()));
       if (volume.isEmpty() && disk.use() != LocalDisks.Use.UNUSED) {
         throw new Refused(disk.key() + ": '" + disk.volume() + "' does not exist");
       }
-      new VolumeChains(at.storages())
+      new VolumeChains(storages)
           .require(VolumeChains.Operation.REPLICATE, VolumeId.parse(disk.volume()));
       boolean seen = !Drive.isFirmwareKey(disk.key());
       String key = disk.use() == LocalDisks.Use.PENDING ? "pending-" + disk.key() : disk.key();
@@ -275,7 +295,7 @@ final class ReplicaSource {
     if (drives.isEmpty() && detached.isEmpty()) {
       throw new Refused("VM " + vmid + " has no disks that only this node has");
     }
-    boolean stopped = at.process(vmid).isEmpty();
+    boolean stopped = processes.find(vmid).isEmpty();
     List<DiskSync> all = new ArrayList<>();
     for (List<Disk> group : List.of(drives, detached)) {
       if (group.isEmpty()) {
@@ -284,13 +304,23 @@ final class ReplicaSource {
       boolean attached = drives.contains(group.getFirst());
       PointInTimeDisks now =
           attached
-              ? new PointInTimeDisks(at, vmid, group, wish.still())
-              : PointInTimeDisks.detached(at, vmid, group);
+              ? pointInTimeDisksFactory.create(vmid, group, wish.still())
+              : pointInTimeDisksFactory.detached(vmid, group);
       open.add(now);
       for (Disk disk : group) {
         String identity =
             Objects.requireNonNull(catalog.disks().get(disk.volume().id().own().toString()));
-        all.add(new DiskSync(at, wish, disk, now, stopped || !attached, identity, progress));
+        all.add(
+            new DiskSync(
+                settings,
+                storages,
+                replicas,
+                wish,
+                disk,
+                now,
+                stopped || !attached,
+                identity,
+                progress));
       }
     }
     return all;
@@ -298,7 +328,7 @@ final class ReplicaSource {
 
   private void announce(Arrival arrival) throws IOException, InterruptedException {
     List<VolumeId> volumes = arrival.disks().stream().map(CopiedDisk::volume).toList();
-    try (SourceTokens tokens = SourceTokens.place(at.storages(), arrival.source(), volumes)) {
+    try (SourceTokens tokens = SourceTokens.place(storages, arrival.source(), volumes)) {
       FutureTask<Mirrors.Peer> listening =
           new FutureTask<>(() -> host.open(arrival, wish.network()));
       Thread.ofVirtual().name("replica-open-" + vmid).start(listening);
@@ -320,8 +350,8 @@ final class ReplicaSource {
     disks.forEach(disk -> disk.bitmap().ifPresent(name -> bitmaps.put(disk.key(), name)));
     PointInTimeDisks first = open.getFirst(); // the others do not change
     if (first.isRunning() && !wish.migrating()) {
-      new GuestFreeze(at)
-          .during(vmid, at.config(vmid), progress, () -> first.take(this::mark, bitmaps));
+      guestFreeze.during(
+          vmid, store.require(vmid), progress, () -> first.take(this::mark, bitmaps));
     } else {
       first.take(this::mark, bitmaps);
     }
@@ -374,7 +404,7 @@ final class ReplicaSource {
       return Answer.GOING_ON;
     }
     var unused =
-        at.store()
+        store
             .catalogs()
             .change(
                 vmid,
@@ -396,5 +426,21 @@ final class ReplicaSource {
     }
     host.keep(vmid, point);
     return Answer.DONE;
+  }
+
+  /** Creates instances from the dependencies that they share. */
+  public record Factory(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      LocalReplicas replicas,
+      LockWaiters lockWaiters,
+      QemuProcesses processes,
+      GuestFreeze guestFreeze,
+      PointInTimeDisks.Factory pointInTimeDisksFactory) {
+    public ReplicaSource create(
+        Replication.Wish wish, ReplicaHost host, GuestLocks.Held lock, Progress progress) {
+      return new ReplicaSource(this, wish, host, lock, progress);
+    }
   }
 }

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.replication.files.Replicas;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -21,6 +21,7 @@ import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /**
  * The disks of a guest that a replica on one node holds. The cloud-init drive is not among them:
@@ -41,9 +42,9 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
   public record Disk(String key, Volume volume, boolean seen) {}
 
   /** Decides from the configurations alone, so also for another node's guest. */
-  public static ReplicatedDisks of(Workplace at, VmConfig config, NodeName target)
+  public static ReplicatedDisks of(Storages nodeStorages, VmConfig config, NodeName target)
       throws IOException {
-    StorageConfig storages = at.storages().config();
+    StorageConfig storages = nodeStorages.config();
     List<LocalDisks.Disk> disks = new ArrayList<>();
     List<String> obstacles = new ArrayList<>();
     for (LocalDisks.Disk disk :
@@ -70,13 +71,14 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
    * replica or a job for one there are none.
    */
   public static ReplicatedDisks forMigration(
-      Workplace at, VmId vmid, VmConfig config, NodeName target) throws IOException {
-    return job(at, vmid, target).isPresent() ? of(at, config, target) : NONE;
+      ConfigStore store, Storages nodeStorages, VmId vmid, VmConfig config, NodeName target)
+      throws IOException {
+    return job(store, vmid, target).isPresent() ? of(nodeStorages, config, target) : NONE;
   }
 
   /** The number of the job that keeps, or kept, the guest's replica on that node. */
-  static Optional<Integer> job(Workplace at, VmId vmid, NodeName target) throws IOException {
-    ReplicaCatalogs catalogs = at.store().catalogs();
+  static Optional<Integer> job(ConfigStore store, VmId vmid, NodeName target) throws IOException {
+    ReplicaCatalogs catalogs = store.catalogs();
     Optional<Integer> listed =
         catalogs.read(vmid).flatMap(catalog -> catalog.replica(target)).map(RecoveryPoint::job);
     return catalogs.lookup().jobs(vmid).stream()

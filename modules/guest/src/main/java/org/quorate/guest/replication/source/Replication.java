@@ -4,29 +4,33 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.blocks.SentDisk;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
-import org.quorate.guest.migration.live.TargetPreparation;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.Network;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Round;
 import org.quorate.guest.replication.nodes.Arrival;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
-import org.quorate.guest.runtime.Workplace;
-import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.replication.replica.LocalReplicas;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Whole;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.storage.node.Storages;
 
 /** Guests' disks that are copied to other nodes again and again, and those that come from there. */
 public final class Replication {
@@ -35,11 +39,32 @@ public final class Replication {
   /** What is at work on the guest will be so for longer. */
   private static final Duration LOCK_WAIT = Duration.ofMillis(100);
 
-  private final Workplace at;
+  private final GuestSettings settings;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final GuestLocks locks;
+  private final LocalReplicas localReplicas;
+  private final ReplicaCleanup replicaCleanup;
+  private final ReplicaSource.Factory replicaSourceFactory;
   private final Cluster cluster;
 
-  public Replication(Workplace at, Cluster cluster) {
-    this.at = at;
+  public Replication(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      GuestLocks locks,
+      LocalReplicas localReplicas,
+      ReplicaCleanup replicaCleanup,
+      ReplicaSource.Factory replicaSourceFactory,
+      Cluster cluster) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.locks = locks;
+    this.localReplicas = localReplicas;
+    this.replicaCleanup = replicaCleanup;
+    this.replicaSourceFactory = replicaSourceFactory;
+
     this.cluster = cluster;
   }
 
@@ -86,16 +111,16 @@ public final class Replication {
       throws IOException, InterruptedException {
     // A node that does not answer must not keep others from the guest.
     var there = cluster.replicas(target).holding(vmid);
-    GuestLocks.Held held = at.locks().take(vmid, LOCK_WAIT);
+    GuestLocks.Held held = locks.take(vmid, LOCK_WAIT);
     if (held == null) {
       progress.line(PASSED);
       return Optional.empty();
     }
     boolean begun = false;
     try {
-      at.replicas().takeOver(vmid);
-      VmConfig config = at.config(vmid);
-      begun = config.get("lock").isEmpty() && Snapshots.unfinishedRollback(config).isEmpty();
+      localReplicas.takeOver(vmid);
+      VmConfig config = store.require(vmid);
+      begun = config.get("lock").isEmpty() && ConfigLock.unfinishedRollback(config).isEmpty();
     } finally {
       if (!begun) {
         held.close();
@@ -116,13 +141,14 @@ public final class Replication {
             false,
             false,
             false);
-    ReplicaSource source = new ReplicaSource(at, wish, cluster.replicas(target), held, progress);
+    ReplicaSource source =
+        replicaSourceFactory.create(wish, cluster.replicas(target), held, progress);
     Round end = source.run();
     if (end.stage() == Round.Stage.WHOLE) {
       // A node of an earlier release ignores the note; later it would apply to other disks.
       catalogs().notes().clearAbandoned(target, vmid);
       for (CopiedDisk disk : source.copied()) {
-        at.storages().deleteForeignReplicationSnapshots(disk.volume());
+        storages.deleteForeignReplicationSnapshots(disk.volume());
       }
       return Optional.of(source.point());
     }
@@ -135,7 +161,7 @@ public final class Replication {
 
   /** Removes the replica that another node keeps. */
   public void remove(VmId vmid, NodeName target) throws IOException, InterruptedException {
-    new ReplicaCleanup(at, cluster).remove(vmid, target);
+    replicaCleanup.remove(vmid, target);
   }
 
   /**
@@ -143,7 +169,7 @@ public final class Replication {
    * over to another node.
    */
   public void cleanUp() throws IOException, InterruptedException {
-    at.replicas().followNotes();
+    localReplicas.followNotes();
   }
 
   /**
@@ -154,14 +180,14 @@ public final class Replication {
    */
   public Optional<ReplicaCatalog> register(VmId vmid) throws IOException {
     return catalogs()
-        .change(vmid, now -> at.replicas().has(vmid) ? now : now.ownedBy(at.settings().node()));
+        .change(vmid, now -> localReplicas.has(vmid) ? now : now.ownedBy(settings.node()));
   }
 
   /** What the snapshots of a guest with a replication job mean for it; empty if nothing. */
   public Optional<String> snapshotWarning(VmId vmid) throws IOException {
     return catalogs()
         .lookup()
-        .of(vmid, at.settings().node())
+        .of(vmid, settings.node())
         .flatMap(replicas -> GuestReplicas.snapshotObstacle(replicas.disks()))
         .map(
             why ->
@@ -173,38 +199,39 @@ public final class Replication {
 
   /** The identities and recovery points of replicated guests. */
   public ReplicaCatalogs catalogs() {
-    return at.store().catalogs();
+    return store.catalogs();
   }
 
   /** As {@link ReplicaHost#holding}, on the node that keeps it. */
   public Holding holding(VmId guest) throws IOException {
-    return Whole.get(() -> at.replicas().holding(guest));
+    return Whole.get(() -> localReplicas.holding(guest));
   }
 
   /** As {@link ReplicaHost#open}, on the node that keeps it. */
   public Mirrors.Peer open(Arrival arrival, Optional<String> network)
       throws IOException, InterruptedException {
-    return at.replicas().open(arrival, TargetPreparation.address(at, cluster, network));
+    return localReplicas.open(arrival, Network.localAddress(settings.node(), cluster, network));
   }
 
   /** As {@link ReplicaHost#keep}, on the node that keeps it. */
   public void keep(VmId guest, Point point) throws IOException, InterruptedException {
-    at.replicas().keep(guest, point);
+    localReplicas.keep(guest, point);
   }
 
   /** As {@link ReplicaHost#complete}, on the node that keeps it. */
   public Holding complete(VmId guest, Point point) throws IOException {
-    return at.replicas().complete(guest, point);
+    return localReplicas.complete(guest, point);
   }
 
   /** As {@link ReplicaHost#remove}, on the node that keeps it. */
   public void removeHere(VmId guest) throws IOException, InterruptedException {
-    at.replicas().remove(guest);
+    localReplicas.remove(guest);
   }
 
   /** Ends a copy of a running guest's disks that a daemon began which died. */
-  public static void endLeftOver(Workplace at, VmId vmid) throws IOException, InterruptedException {
-    Blocks blocks = at.blocks(vmid);
+  public static void endLeftOver(QemuProcesses processes, VmId vmid)
+      throws IOException, InterruptedException {
+    Blocks blocks = processes.blocks(vmid);
     SentDisk.release(blocks);
     PointInTimeView.release(blocks);
   }

@@ -5,27 +5,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.RecalledBitmap;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.runtime.Workplace;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeChanges;
+import org.quorate.storage.node.Storages;
 
 /**
  * A replicated disk's changes as its storage keeps them (ZFS), under the names of the bitmaps that
  * they stand in for. They outlive QEMU and the host. When they fail the disk is sent whole.
  */
-record StoredChanges(Workplace at, VmId vmid, Volume volume, int job, Progress progress) {
+record StoredChanges(
+    GuestSettings settings,
+    Storages storages,
+    VmId vmid,
+    Volume volume,
+    int job,
+    Progress progress) {
   /** Call before the moment is taken: what changes in between is only sent twice. */
   void mark(Point point) throws IOException {
-    Optional<VolumeChanges> changes = at.storages().changes(volume.id());
+    Optional<VolumeChanges> changes = storages.changes(volume.id());
     if (changes.isPresent()) {
       try {
         changes.get().mark(Basis.since(job, point));
@@ -39,7 +46,7 @@ record StoredChanges(Workplace at, VmId vmid, Volume volume, int job, Progress p
    * Gives the node the bitmap of the replica's moment if it lacks it, and forgets older moments.
    */
   void recall(Replica there, Blocks blocks, String node) throws IOException, InterruptedException {
-    VolumeChanges changes = at.storages().changes(volume.id()).orElse(null);
+    VolumeChanges changes = storages.changes(volume.id()).orElse(null);
     if (changes == null) {
       return;
     }
@@ -51,12 +58,12 @@ record StoredChanges(Workplace at, VmId vmid, Volume volume, int job, Progress p
       String wanted = Basis.REPLICA.bitmap(job, there).orElse("");
       if (marks.contains(wanted) && !new Bitmaps(blocks).of(node, true).contains(wanted)) {
         Path scratch =
-            Files.createDirectories(at.settings().replicas()).resolve("." + vmid + ".recalled");
+            Files.createDirectories(settings.replicas()).resolve("." + vmid + ".recalled");
         new RecalledBitmap(blocks, node, volume.size(), scratch)
             .add(
                 wanted,
                 () -> {
-                  DurableFile.sync(at.storages().path(volume.id()));
+                  DurableFile.sync(storages.path(volume.id()));
                   return changes.since(wanted, volume.size());
                 });
       }

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.lifecycle.GuestStop;
+import org.quorate.guest.Quorum;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
@@ -23,7 +23,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.qemu.Hardware;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.vm.GuestWiring;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -83,12 +83,14 @@ class MigrationSourceTest {
 
   private Outgoing settled(Progress progress) {
     GuestSettings settings = GuestSettings.of(NODE1, dir.resolve("pve"), dir.resolve("run"));
-    Workplace at = Workplace.of(settings, new Storages(dir.resolve("pve/storage.cfg"), NODE1));
-    MigrationSource source =
-        new MigrationSource(
-            at,
-            new GuestStop(at),
+    GuestWiring wiring =
+        new GuestWiring(
+            settings,
+            new Storages(dir.resolve("pve/storage.cfg"), NODE1),
             new Silent(),
+            Quorum.of(Cluster.ALONE::quorate));
+    MigrationSource source =
+        wiring.migrationSourceFactory.create(
             new Migration(VM, MigrationId.of(1), NODE1),
             Optional.empty(),
             NODE2,

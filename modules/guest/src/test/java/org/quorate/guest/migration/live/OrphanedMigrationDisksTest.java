@@ -15,18 +15,18 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.Quorum;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.disks.IncomingDisks;
-import org.quorate.guest.migration.disks.SourceDiskCleanup;
 import org.quorate.guest.migration.files.MovedDisks.Side;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.replication.nodes.ReplicaHost;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.vm.GuestWiring;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -44,7 +44,7 @@ class OrphanedMigrationDisksTest {
   private static final String LOCKED = CONFIG + "lock: migrate\n";
 
   @TempDir Path dir;
-  private Workplace at;
+  private GuestWiring wiring;
   private IncomingDisks disks;
   private OrphanedMigrationDisks remains;
 
@@ -93,14 +93,34 @@ class OrphanedMigrationDisksTest {
     for (NodeName node : Set.of(HERE, THERE)) {
       Files.createDirectories(dir.resolve("nodes/" + node + "/qemu-server"));
     }
-    at =
-        Workplace.of(
+    wiring =
+        new GuestWiring(
             TestedQemu.settings(HERE, dir, dir.resolve("run")),
-            new Storages(dir.resolve("storage.cfg"), HERE));
-    disks = new IncomingDisks(at);
+            new Storages(dir.resolve("storage.cfg"), HERE),
+            Cluster.ALONE,
+            Quorum.of(Cluster.ALONE::quorate));
+    disks = wiring.incomingDisks;
     remains =
         new OrphanedMigrationDisks(
-            at, quorate, disks, new IncomingQemu(at, disks, (vm, runs) -> {}));
+            wiring.settings,
+            wiring.store,
+            wiring.storages,
+            wiring.locks,
+            wiring.processes,
+            wiring.movedDisks,
+            wiring.marks,
+            wiring.sourceDiskCleanup,
+            quorate,
+            disks,
+            new IncomingQemu(
+                wiring.store,
+                wiring.replicas,
+                wiring.locker,
+                wiring.processes,
+                wiring.cleanup,
+                wiring.marks,
+                disks,
+                (vm, runs) -> {}));
     write(THERE, LOCKED);
     DiskRequest room = new DiskRequest(1 << 20, Optional.of(new StorageId("own")));
     disks.makeRoom(
@@ -127,7 +147,7 @@ class OrphanedMigrationDisksTest {
     write(THERE, CONFIG);
     remains.look();
     assertThat(files()).isEmpty();
-    assertThat(at.moves().all(Side.ARRIVING)).isEmpty();
+    assertThat(wiring.movedDisks.all(Side.ARRIVING)).isEmpty();
   }
 
   @Test
@@ -156,10 +176,9 @@ class OrphanedMigrationDisksTest {
     VmConfig before =
         VmConfig.parse("scsi0: own:100/vm-100-disk-0.raw\nlock: migrate\n".getBytes(UTF_8));
     var made =
-        at.storages()
-            .create(
-                new StorageId("own"), VM, "vm-100-disk-0", DiskFormat.RAW, new DiskSize(1 << 20));
-    new SourceDiskCleanup(at).note(MIGRATION, THERE, before, Set.of("scsi0"));
+        wiring.storages.create(
+            new StorageId("own"), VM, "vm-100-disk-0", DiskFormat.RAW, new DiskSize(1 << 20));
+    wiring.sourceDiskCleanup.note(MIGRATION, THERE, before, Set.of("scsi0"));
     write(THERE, LOCKED);
     remains.look();
     assertThat(files()).as("the guest is not settled there").hasSize(1);

@@ -18,7 +18,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
-import org.quorate.guest.migration.disks.CopiedDisks;
+import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -103,7 +103,7 @@ class MigrationToDisksTest extends TwoNodes {
   }
 
   private VolumeId disk() throws Exception {
-    return CopiedDisks.volume(destination.config(LOST), "virtio0");
+    return GuestDisks.volume(destination.config(LOST), "virtio0");
   }
 
   private GuestSettings node1() {

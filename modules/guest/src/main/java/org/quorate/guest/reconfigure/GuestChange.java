@@ -1,4 +1,4 @@
-package org.quorate.guest.edit;
+package org.quorate.guest.reconfigure;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,14 +13,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.quorate.guest.ConfigChange;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Pending;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
+import org.quorate.guest.disk.Disks;
+import org.quorate.guest.edit.GuestEdit;
+import org.quorate.guest.edit.OptionWarnings;
 import org.quorate.guest.hotplug.HotChange;
 import org.quorate.guest.hotplug.HotChanges;
-import org.quorate.guest.launch.LaunchPlanner;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -29,6 +32,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /**
  * Carries out one {@link ConfigChange}. What a running guest has to be told is first written down
@@ -36,31 +40,51 @@ import org.quorate.storage.VolumeId;
  * file says what is so and what is still to come.
  */
 public final class GuestChange {
-  private final Workplace at;
-  private final GuestEdit edit;
-  private final GuestDisks disks;
+  private final ConfigStore store;
+  private final Storages storages;
+  private final QemuProcesses processes;
   private final HotPlug hotPlug;
+  private final Disks nodeDisks;
+  private final ActiveVolumes activeVolumes;
+  private final GuestDisks disks;
+  private final NewDisks.Factory newDisksFactory;
+  private final GuestEdit edit;
 
-  public GuestChange(Workplace at, GuestEdit edit, LaunchPlanner launches) {
-    this.at = at;
+  public GuestChange(
+      ConfigStore store,
+      Storages storages,
+      QemuProcesses processes,
+      HotPlug hotPlug,
+      Disks nodeDisks,
+      ActiveVolumes activeVolumes,
+      GuestDisks disks,
+      NewDisks.Factory newDisksFactory,
+      GuestEdit edit) {
+    this.store = store;
+    this.storages = storages;
+    this.processes = processes;
+    this.hotPlug = hotPlug;
+    this.nodeDisks = nodeDisks;
+    this.activeVolumes = activeVolumes;
+    this.disks = disks;
+    this.newDisksFactory = newDisksFactory;
+
     this.edit = edit;
-    this.disks = new GuestDisks(at);
-    this.hotPlug = new HotPlug(at, launches);
   }
 
   /** Call with the guest's lock held. */
   public void apply(VmId vmid, ConfigChange wanted, Progress progress)
       throws IOException, InterruptedException {
-    VmConfig config = at.config(vmid);
+    VmConfig config = store.require(vmid);
     ConfigChange.requireDigest(config, wanted.digest());
-    Workplace.requireUnlocked(vmid, config, wanted.ignoreLock());
+    ConfigLock.requireUnlocked(vmid, config, wanted.ignoreLock());
     GuestEdit.requireKnown(config, wanted.delete());
     GuestEdit.requireKnown(config, wanted.revert());
     SortedMap<String, String> values = edit.checked(vmid, wanted.set());
     Protection.requireDisksKept(vmid, config, wanted.delete(), values);
-    boolean running = at.process(vmid).isPresent();
+    boolean running = processes.find(vmid).isPresent();
     SortedSet<VolumeId> freed = new TreeSet<>();
-    NewDisks fresh = NewDisks.of(at, vmid);
+    NewDisks fresh = newDisksFactory.of(vmid);
     Map<String, List<HotChange>> steps = new LinkedHashMap<>();
     VmConfig before = config;
     VmConfig changed = reverted(config, wanted.revert());
@@ -68,7 +92,7 @@ public final class GuestChange {
     boolean written = false;
     try {
       if (config.isTemplate() && isOrdinary(wanted, values)) {
-        before = Clones.ordinary(at, vmid, config, ordinary);
+        before = nodeDisks.fromTemplate(vmid, config, ordinary);
         changed = reverted(before, wanted.revert());
       }
       for (String key : wanted.delete()) {
@@ -95,7 +119,7 @@ public final class GuestChange {
       if (!written) {
         fresh.undo();
         for (VolumeId disk : fresh.isInDoubt() ? List.<VolumeId>of() : ordinary) {
-          at.storages().toBase(disk);
+          storages.toBase(disk);
         }
       }
     }
@@ -103,7 +127,7 @@ public final class GuestChange {
     VmConfig now = carriedOut(vmid, steps, progress);
     if (Stream.concat(values.keySet().stream(), wanted.delete().stream())
         .anyMatch(GuestChange::isDrive)) {
-      new ActiveVolumes(at).release(vmid);
+      activeVolumes.release(vmid);
     }
     tellWaiting(now, wanted, progress);
     OptionWarnings.tell(new TreeMap<>(now.pending().over(now.values())), values.keySet(), progress);
@@ -171,7 +195,7 @@ public final class GuestChange {
   /** Tells QEMU what it can take at once; the configuration as it is then. */
   private VmConfig carriedOut(VmId vmid, Map<String, List<HotChange>> steps, Progress progress)
       throws IOException, InterruptedException {
-    VmConfig config = at.config(vmid);
+    VmConfig config = store.require(vmid);
     VmConfig changed = config;
     SortedSet<VolumeId> freed = new TreeSet<>();
     for (Map.Entry<String, List<HotChange>> step : steps.entrySet()) {
@@ -188,7 +212,7 @@ public final class GuestChange {
               : settled(edit.with(vmid, changed, key, value), key);
     }
     if (!changed.text().equals(config.text())) {
-      disks.drop(vmid, changed, freed, progress);
+      newDisksFactory.drop(vmid, changed, freed, progress);
     }
     return changed;
   }

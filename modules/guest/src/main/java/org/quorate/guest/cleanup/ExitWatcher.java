@@ -1,9 +1,12 @@
-package org.quorate.guest.runtime;
+package org.quorate.guest.cleanup;
 
 import java.io.IOException;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LoggedProgress;
+import org.quorate.guest.migration.files.Marks;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -13,15 +16,28 @@ import org.slf4j.LoggerFactory;
 public final class ExitWatcher {
   private static final Logger log = LoggerFactory.getLogger(ExitWatcher.class);
 
-  private final Workplace at;
+  private final PostStopHooks postStops;
+  private final GuestLocker locker;
+  private final QemuProcesses processes;
+  private final RuntimeCleanup cleanup;
+  private final Marks marks;
 
-  public ExitWatcher(Workplace at) {
-    this.at = at;
+  public ExitWatcher(
+      PostStopHooks postStops,
+      GuestLocker locker,
+      QemuProcesses processes,
+      RuntimeCleanup cleanup,
+      Marks marks) {
+    this.postStops = postStops;
+    this.locker = locker;
+    this.processes = processes;
+    this.cleanup = cleanup;
+    this.marks = marks;
   }
 
   /** Tidies up when the process has ended; returns at once. */
   public void expect(VmId vmid, QemuProcess process) {
-    at.postStops().expect(vmid, process);
+    postStops.expect(vmid, process);
     var unused =
         process
             .ended()
@@ -30,12 +46,12 @@ public final class ExitWatcher {
   }
 
   private void tidyAfter(VmId vmid) {
-    try (GuestLocks.Held held = at.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
       // What is on its way is tidied up by its migration, whose mark unlocks it.
-      if (at.process(vmid).isEmpty() && !at.marks().has(vmid)) {
-        at.tidy(vmid);
+      if (processes.find(vmid).isEmpty() && !marks.has(vmid)) {
+        cleanup.afterExit(vmid);
         log.info("VM {} ended", vmid);
-        at.postStops().tell(at, vmid, new LoggedProgress(vmid));
+        postStops.tell(vmid, new LoggedProgress(vmid));
       }
     } catch (IOException | Refused later) {
       log.warn("tidying up after VM {} waits for its next start: {}", vmid, later.getMessage());

@@ -1,4 +1,4 @@
-package org.quorate.guest.edit;
+package org.quorate.guest.reconfigure;
 
 import java.io.IOException;
 import java.util.HashSet;
@@ -15,27 +15,41 @@ import org.quorate.guest.hotplug.Parts;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.hotplug.qmp.PluggingQemu;
 import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.HostResources;
-import org.quorate.guest.runtime.Workplace;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
 
 /** Carries changes out in a guest that runs. */
-final class HotPlug {
-  private final Workplace at;
+public final class HotPlug {
+  private final Storages storages;
+  private final Taps taps;
+  private final QemuProcesses processes;
+  private final CdImages cdImages;
   private final LaunchPlanner launches;
 
-  HotPlug(Workplace at, LaunchPlanner launches) {
-    this.at = at;
+  public HotPlug(
+      Storages storages,
+      Taps taps,
+      QemuProcesses processes,
+      CdImages cdImages,
+      LaunchPlanner launches) {
+    this.storages = storages;
+    this.taps = taps;
+    this.processes = processes;
+    this.cdImages = cdImages;
+
     this.launches = launches;
   }
 
@@ -47,7 +61,7 @@ final class HotPlug {
    */
   Optional<String> change(VmId vmid, SortedMap<String, String> now, List<HotChange> steps)
       throws InterruptedException {
-    try (QmpClient qmp = at.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid)) {
       for (HotChange step : steps) {
         Optional<String> obstacle = change(vmid, now, qmp, step);
         if (obstacle.isPresent()) {
@@ -70,13 +84,13 @@ final class HotPlug {
               drive, volume.isEmpty() ? Optional.empty() : Optional.of(image(volume.get())));
       case HotChange.Speed(String drive, var limits) -> qemu.speed(drive, limits);
       case HotChange.Link(int card, boolean up) -> {
-        at.taps().link(Tap.name(vmid, card), up);
+        taps.link(Tap.name(vmid, card), up);
         qemu.link(card, up);
       }
       case HotChange.Balloon(long bytes) -> qemu.balloon(bytes);
       case HotChange.Boot(var places) -> qemu.boot(places);
       case HotChange.Rate(Net card) ->
-          at.taps().limit(Tap.name(vmid, card.index()), card.bytesPerSecond());
+          taps.limit(Tap.name(vmid, card.index()), card.bytesPerSecond());
       case HotChange.Plug(Net card) -> {
         return plug(vmid, card);
       }
@@ -94,12 +108,12 @@ final class HotPlug {
 
   private Optional<String> plug(VmId vmid, Net card) throws IOException, InterruptedException {
     String bridge = card.bridge().orElseThrow();
-    Integer mtu = at.taps().bridges().get(bridge);
+    Integer mtu = taps.bridges().get(bridge);
     if (mtu == null) {
-      return Optional.of(at.taps().absence(bridge));
+      return Optional.of(taps.absence(bridge));
     }
     Tap tap = Tap.of(vmid, card, bridge, card.mac().orElseThrow(), OptionalInt.of(mtu));
-    return at.taps().plug(tap)
+    return taps.plug(tap)
         ? Optional.empty()
         : Optional.of("bridge '" + bridge + "' has another MTU");
   }
@@ -109,9 +123,9 @@ final class HotPlug {
       VmId vmid, SortedMap<String, String> now, SortedMap<String, String> then, QmpClient qmp)
       throws IOException, InterruptedException {
     QemuProcess process =
-        at.process(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
+        processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
     Hardware running = Hardware.of(process.argv());
-    Set<String> missing = new HashSet<>(new CdImages(at).missing(now).keySet());
+    Set<String> missing = new HashSet<>(cdImages.missing(now).keySet());
     Launch before =
         launches.of(vmid, running.over(CdImages.ejected(now, missing)), Optional.empty(), true);
     missing.removeIf(key -> !Objects.equals(now.get(key), then.get(key)));
@@ -123,24 +137,24 @@ final class HotPlug {
     }
     HostResources.require(after.needs());
     List<Tap> cables = after.taps().stream().filter(t -> !before.taps().contains(t)).toList();
-    LaunchPlanner.requireBridges(cables, at.taps());
+    LaunchPlanner.requireBridges(cables, taps);
     PluggingQemu qemu = new PluggingQemu(qmp);
     qemu.unplug(parts.get().gone());
     for (Tap tap : before.taps()) {
       if (!after.taps().contains(tap)) {
-        at.taps().remove(tap.name());
+        taps.remove(tap.name());
       }
     }
     boolean plugged = false;
     try {
       for (Tap tap : cables) {
-        at.taps().add(tap);
+        taps.add(tap);
       }
       qemu.plug(parts.get().fresh(), running.arrangement().layout());
       plugged = true;
     } finally {
       for (Tap tap : plugged ? List.<Tap>of() : cables) {
-        at.taps().remove(tap.name());
+        taps.remove(tap.name());
       }
     }
     for (Net card : Net.in(then)) {
@@ -152,6 +166,6 @@ final class HotPlug {
   }
 
   private Image image(VolumeId volume) throws IOException {
-    return at.storages().open(volume);
+    return storages.open(volume);
   }
 }

@@ -1,4 +1,4 @@
-package org.quorate.guest.edit;
+package org.quorate.guest.reconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

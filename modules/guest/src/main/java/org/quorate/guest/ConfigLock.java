@@ -1,0 +1,67 @@
+package org.quorate.guest;
+
+import java.util.Optional;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/** The {@code lock} option of a configuration, which outlives the operation that set it. */
+public final class ConfigLock {
+  public static final String BACKUP = "backup";
+  public static final String MIGRATE = "migrate";
+
+  /** Both the lock and the {@link #SNAPSHOT_STATE} of a rollback. */
+  public static final String ROLLBACK = "rollback";
+
+  /** The option of a snapshot that names the operation in progress on it. */
+  public static final String SNAPSHOT_STATE = "snapstate";
+
+  private ConfigLock() {}
+
+  /** Refuses when an operation has locked the configuration. */
+  public static void requireUnlocked(VmId vmid, VmConfig config, boolean ignoreLock) {
+    if (!ignoreLock) {
+      requireNoUnfinishedRollback(vmid, config);
+    }
+    config
+        .get("lock")
+        .filter(lock -> !ignoreLock)
+        .ifPresent(
+            lock -> {
+              throw new Refused(
+                  "VM "
+                      + vmid
+                      + " is locked ("
+                      + lock
+                      + "): wait for that operation or unlock it with 'qm unlock "
+                      + vmid
+                      + "'");
+            });
+  }
+
+  /** Whether the configuration has a migration's lock. */
+  public static boolean isMigrating(VmConfig config) {
+    return config.get("lock").filter(MIGRATE::equals).isPresent();
+  }
+
+  /** The snapshot to which a rollback began and did not end, with or without the lock. */
+  public static Optional<String> unfinishedRollback(VmConfig config) {
+    return config.snapshots().stream()
+        .filter(name -> ROLLBACK.equals(config.snapshot(name).orElseThrow().get(SNAPSHOT_STATE)))
+        .findFirst();
+  }
+
+  /** Refuses a guest whose disks may be a mix of two states. */
+  public static void requireNoUnfinishedRollback(VmId vmid, VmConfig config) {
+    Optional<String> name = unfinishedRollback(config);
+    if (name.isPresent()) {
+      throw new Refused(rollbackMessage(vmid, name.get()));
+    }
+  }
+
+  /** The message for a rollback that did not finish. */
+  public static String rollbackMessage(VmId vmid, String name) {
+    return "VM %s is locked (rollback): the rollback to snapshot '%s' has not ended, and its disks may be a mix of two states. Finish it with 'qm rollback %s %s'"
+        .formatted(vmid, name, vmid, name);
+  }
+}

@@ -1,0 +1,74 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.Upid;
+import org.quorate.model.VmId;
+
+/**
+ * Locks a guest for an operation. The first operation that locks a guest on the node of its replica
+ * turns the replica into its disks.
+ */
+public final class GuestLocker {
+  /** Makes this node's replica of a guest its disks, if the guest has come here. */
+  @FunctionalInterface
+  public interface Takeover {
+    void takeOver(VmId vmid) throws IOException, InterruptedException;
+  }
+
+  private final GuestSettings settings;
+  private final GuestLocks locks;
+  private final LockWaiters waiters;
+  private final Takeover takeover;
+
+  public GuestLocker(
+      GuestSettings settings, GuestLocks locks, LockWaiters waiters, Takeover takeover) {
+    this.settings = settings;
+    this.locks = locks;
+    this.waiters = waiters;
+    this.takeover = takeover;
+  }
+
+  /** Takes the guest's lock; close it to give it back. */
+  public GuestLocks.Held lock(VmId vmid) throws IOException, InterruptedException {
+    GuestLocks.Held held;
+    waiters.ask(vmid);
+    try {
+      held = locks.take(vmid, settings.lockWait());
+    } finally {
+      waiters.got(vmid);
+    }
+    if (held == null) {
+      throw new Refused(
+          "VM "
+              + vmid
+              + " is busy with "
+              + locks.holder(vmid).flatMap(GuestLocker::task).orElse("another operation")
+              + ": try again when it has ended (waited "
+              + settings.lockWait().toSeconds()
+              + " s)");
+    }
+    boolean ready = false;
+    try {
+      takeover.takeOver(vmid);
+      ready = true;
+      return held;
+    } finally {
+      if (!ready) {
+        held.close();
+      }
+    }
+  }
+
+  /** The threads of tasks are called by their UPID. */
+  private static Optional<String> task(String thread) {
+    try {
+      Upid task = Upid.parse(thread);
+      return Optional.of("the task '" + task.type() + "' of " + task.user() + " (" + task + ")");
+    } catch (InvalidInput another) {
+      return Optional.empty();
+    }
+  }
+}

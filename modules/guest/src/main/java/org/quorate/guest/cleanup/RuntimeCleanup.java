@@ -1,0 +1,49 @@
+package org.quorate.guest.cleanup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.quorate.guest.blocks.ZeroFilter;
+import org.quorate.guest.network.Taps;
+import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.runtime.HostResources;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.model.VmId;
+
+/**
+ * Removes what a QEMU process leaves on the host: interfaces, helpers, sockets and active volumes.
+ */
+public final class RuntimeCleanup {
+  private final RunFiles files;
+  private final Taps taps;
+  private final QemuProcesses processes;
+  private final ActiveVolumes volumes;
+
+  public RuntimeCleanup(RunFiles files, Taps taps, QemuProcesses processes, ActiveVolumes volumes) {
+    this.files = files;
+    this.taps = taps;
+    this.processes = processes;
+    this.volumes = volumes;
+  }
+
+  /** Cleans up after a guest that ended and deactivates its volumes. Call with the lock held. */
+  public void afterExit(VmId vmid) throws IOException, InterruptedException {
+    try {
+      removeRuntimeState(vmid);
+    } finally {
+      volumes.release(vmid);
+    }
+  }
+
+  /** As {@link #afterExit}, but the volumes stay active: for a start that has activated them. */
+  public void removeRuntimeState(VmId vmid) throws IOException, InterruptedException {
+    taps.remove(vmid);
+    HostResources.end(files, vmid);
+    ZeroFilter.removeFiles(processes.blocks(vmid));
+    Files.deleteIfExists(processes.pauseMark(vmid));
+    for (String file : files.all(vmid)) {
+      Files.deleteIfExists(Path.of(file));
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package org.quorate.guest.runtime;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/** Finds, connects to and kills the QEMU processes of this node. */
+public final class QemuProcesses {
+  public static final Duration QMP_LIMIT = Duration.ofSeconds(5);
+
+  private final GuestSettings settings;
+  private final RunFiles files;
+  private final ConfigStore store;
+
+  public QemuProcesses(GuestSettings settings, RunFiles files, ConfigStore store) {
+    this.settings = settings;
+    this.files = files;
+    this.store = store;
+  }
+
+  /** Guests that were started on this node and not tidied up after; they need not run. */
+  public SortedSet<VmId> started() throws IOException {
+    SortedSet<VmId> ids = new TreeSet<>();
+    if (Files.isDirectory(settings.run())) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(settings.run(), "*.pid")) {
+        for (Path file : files) {
+          String id = String.valueOf(file.getFileName()).replaceFirst("\\.pid$", "");
+          if (id.matches("[1-9][0-9]{2,8}")) {
+            ids.add(VmId.parse(id));
+          }
+        }
+      }
+    }
+    return ids;
+  }
+
+  /** Refuses when the guest is not this node's, or stopped. */
+  public void requireRunning(VmId vmid) throws IOException {
+    var ours = store.require(vmid);
+    if (find(vmid).isEmpty()) {
+      throw new Refused("VM " + vmid + " is not running");
+    }
+  }
+
+  public Optional<QemuProcess> find(VmId vmid) throws IOException {
+    return QemuProcess.find(files, vmid);
+  }
+
+  public QmpClient qmp(VmId vmid) throws IOException, InterruptedException {
+    return qmp(vmid, QMP_LIMIT);
+  }
+
+  /**
+   * @param limit for its greeting, which a QEMU that hangs does not give
+   */
+  public QmpClient qmp(VmId vmid, Duration limit) throws IOException, InterruptedException {
+    return QmpClient.connect(Path.of(files.qmp(vmid)), limit);
+  }
+
+  /** The block layer of the guest's QEMU. */
+  public Blocks blocks(VmId vmid) {
+    return new Blocks(Path.of(files.qmp(vmid)));
+  }
+
+  /**
+   * Ends the guest's QEMU at once. One that is killed leaves the file that says it runs here: that
+   * is removed too. Call with the lock held.
+   *
+   * @return the process if it is still there after that; else there is none, with proof
+   */
+  public Optional<QemuProcess> kill(VmId vmid) throws IOException, InterruptedException {
+    Optional<QemuProcess> process = find(vmid);
+    process.ifPresent(QemuProcess::kill);
+    if (process.isPresent() && !process.get().awaitExit(settings.quitLimit())) {
+      return process;
+    }
+    Files.deleteIfExists(Path.of(files.pid(vmid)));
+    return Optional.empty();
+  }
+
+  /** The file that exists while an administrator has paused the guest. */
+  public Path pauseMark(VmId vmid) {
+    return settings.run().resolve(vmid + ".paused");
+  }
+}
