@@ -16,8 +16,8 @@
     </license>
   </licenses>
 
-  <!-- A module is a capability. Arrows point one way: a module may use only those listed before it, and of
-       those only what ARCHITECTURE.md allows; ArchitectureTest in dist holds it. -->
+  <!-- A module may depend only on modules listed before it, as far as ARCHITECTURE.md allows. ArchitectureTest in
+       dist enforces this. -->
   <modules>
     <module>tools/testing</module> <!-- for the tests of all others -->
     <module>modules/model</module>
@@ -59,9 +59,9 @@
     <lint.test>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</lint.test>
     <!-- What a test JVM needs: native access for the FFM API; the agents' own warning is noise. -->
     <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xss4m -XX:+UseTransparentHugePages -XX:-UsePerfData</test.jvm.args>
-    <!-- Most modules' tests take seconds: optimizing them costs more than it brings. -->
+    <!-- Most modules' tests take seconds, so JIT optimization costs more than it saves. -->
     <test.jvm.speed>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.speed>
-    <!-- For those that need it: only what runs twenty times as often as the JVM would wait for. -->
+    <!-- For tests that need C2: its thresholds are twenty times the default. -->
     <test.jvm.hot>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000 -XX:+UseSerialGC</test.jvm.hot>
     <test.jvms>1</test.jvms>
     <test.reports>${project.build.directory}/surefire-reports</test.reports>
@@ -182,10 +182,11 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <!-- Else the JVM makes code for each '+' of texts when it first comes there: in a recovery, all of them. -->
+            <!-- Otherwise the JVM generates code for each string concatenation on first use, which delays a
+                 failover. -->
             <arg>-XDstringConcat=inline</arg>
             <arg>${lint.main}</arg>
-            <!-- A compiler lives for seconds: optimizing it costs more than it brings (half of all processor time). -->
+            <!-- The compiler runs for seconds, so JIT optimization costs more than it saves (half of all CPU time). -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -213,7 +214,7 @@
           </annotationProcessorPaths>
         </configuration>
         <executions>
-          <!-- Tests: Error Prone as well, but a null there fails the test and needs no proof. -->
+          <!-- Tests get Error Prone but not NullAway: a null there just fails the test. -->
           <execution>
             <id>default-testCompile</id>
             <configuration>
@@ -298,7 +299,7 @@
       </build>
     </profile>
     <profile>
-      <!-- For a program that only has to run: ./lab builds so. -->
+      <!-- Builds without checks, as ./lab does. -->
       <id>quick</id>
       <properties>
         <lint.main>-Xdiags:compact</lint.main>

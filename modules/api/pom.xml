@@ -13,7 +13,7 @@
   <name>Quorate api</name>
   <description>One table of methods: REST, tickets, tasks, local socket</description>
   <properties>
-    <!-- Only the optimizing compiler makes keys in a bearable time. -->
+    <!-- Key generation is too slow without the optimizing compiler. -->
     <test.jvm.speed>${test.jvm.hot}</test.jvm.speed>
   </properties>
   <dependencies>

@@ -13,7 +13,7 @@
   <name>Quorate guest</name>
   <description>Virtual machines: QEMU command line, QMP, lifecycle</description>
   <properties>
-    <!-- Much of what comes after it waits for its tests. -->
+    <!-- Many later modules wait for these tests. -->
     <test.jvms>2</test.jvms>
   </properties>
   <dependencies>
@@ -54,7 +54,7 @@
         <property><name>suite</name></property>
       </activation>
       <properties>
-        <!-- Surefire's JVM, on a host of its own: bridges, ports and processes have fixed names. -->
+        <!-- Surefire's JVM runs in its own namespaces, because bridges, ports and processes have fixed names. -->
         <jvm>${project.basedir}/../../tools/laboratory/src/test/own-host/bin/java</jvm>
       </properties>
     </profile>

@@ -43,7 +43,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <!-- On a host of its own, so that nothing of a lab outlives its tests. -->
+              <!-- Runs in its own namespaces, so that no lab outlives its tests. -->
               <jvm>${project.basedir}/src/test/own-host/bin/java</jvm>
             </configuration>
           </plugin>

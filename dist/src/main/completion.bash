@@ -1,5 +1,5 @@
-# Tab completion of Quorate's programs for bash. Source it, or link it into /etc/bash_completion.d:
-# a program's words are asked of it at the first tab, so they are always those of its version.
+# Bash completion for Quorate's programs. Source it, or link it into /etc/bash_completion.d. Each program is asked for
+# its completions at the first tab, so they match the installed version.
 _quorate_load_completion() {
   complete -r "$1"
   # shellcheck disable=SC1090

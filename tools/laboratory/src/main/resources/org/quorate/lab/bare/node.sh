@@ -1,7 +1,7 @@
 #!/bin/bash
-# Makes the mount, UTS and IPC namespaces that it runs in a bare node: node.sh DIRECTORY NAME DISK.
-# DIRECTORY/corosync.conf, authkey and hosts are the cluster's; DIRECTORY/NAME is the node's own.
-# DISK is where /var/lib/pve-cluster lies: "disk", or the size of a memory file system, as 64m.
+# node.sh DIRECTORY NAME DISK: sets up the current mount, UTS and IPC namespaces as a minimal node.
+# DIRECTORY/corosync.conf, authkey and hosts belong to the cluster, DIRECTORY/NAME to the node. DISK selects the storage
+# of /var/lib/pve-cluster: "disk", or the size of a tmpfs, such as 64m.
 set -e
 all=$1 name=$2 own=$1/$2 disk=$3
 hostname "$name"
