@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Who there is, and who may do what where.
+  // Users, groups and their permissions.
   import { live, lookAgain } from '../api/live.svelte';
   import { call, current, may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';

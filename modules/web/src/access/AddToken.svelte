@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The secret is told once: nobody keeps it but who asked.
+  // The secret is shown only once and is not stored.
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';

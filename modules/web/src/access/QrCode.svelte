@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Drawn by a library that is loaded when somebody needs it.
+  // The library is loaded on demand.
   import { t } from '../ui/words';
 
   const { text }: { text: string } = $props();

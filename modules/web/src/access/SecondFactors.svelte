@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What a user shows at a login besides the password.
+  // A user's two-factor authentication.
   import { live, lookAgain } from '../api/live.svelte';
   import { makeKey } from '../api/securityKeys';
   import { call, current } from '../api/session.svelte';

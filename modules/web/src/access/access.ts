@@ -27,6 +27,6 @@ export interface Role {
 export interface Group {
   groupid: string;
   comment?: string;
-  /** Their names, with commas between them. */
+  /** Comma-separated names. */
   users?: string;
 }

@@ -1,14 +1,15 @@
-// Asks anew as soon as something changed, whoever did it: pages need not wait for their next look.
+// Refreshes data as soon as the cluster reports a change, so that pages need not wait for their
+// next poll.
 import { lookAgain } from './live.svelte';
 import { ApiError, request } from './request';
 
-/** After a change others may follow at once; all are asked for together. */
+/** Changes often come in bursts, which are fetched together. */
 const GATHER_MS = 150;
 
-/** A node that is away may be back. */
+/** Retry delay: an offline node may come back. */
 const AGAIN_MS = 3000;
 
-/** What shows guests, nodes, storages, tasks or HA. */
+/** Paths that show guests, nodes, storages, tasks or HA. */
 const SHOWN = /^\/(?:cluster\/(?:resources|status|tasks|ha|backup|replication)|nodes\/[^/]+\/(?:qemu\/\d+\/(?:config|pending|snapshot)|tasks|quorate\/history))/;
 
 const pause = (ms: number) => new Promise(done => setTimeout(done, ms));
@@ -16,10 +17,10 @@ const pause = (ms: number) => new Promise(done => setTimeout(done, ms));
 const visible = () =>
   document.hidden ? new Promise<void>(done => document.addEventListener('visibilitychange', () => done(), { once: true })) : undefined;
 
-/** Nodes without the method are asked at intervals only. */
+/** Nodes without the method are only polled. */
 const NOT_IMPLEMENTED = 501;
 
-/** @returns ends it */
+/** @returns a function that stops it */
 export function follow() {
   let ended = false;
   run(() => ended);

@@ -3,8 +3,9 @@ type Parts = Record<string | number, unknown>;
 const isParts = (value: unknown): value is Parts => typeof value === 'object' && value !== null;
 
 /**
- * The new answer with those parts of the old one that did not change: what shows them need not be looked at again.
- * Every answer goes through this, with some ten thousand values when there are a thousand guests.
+ * Returns the new response, reusing the unchanged parts of the old one so that they are not
+ * rendered again. Every response passes through here, with some ten thousand values for a thousand
+ * guests.
  */
 export function kept(old: unknown, fresh: unknown): unknown {
   if (!isParts(old) || !isParts(fresh) || Array.isArray(old) !== Array.isArray(fresh)) {

@@ -1,20 +1,20 @@
-// Answers that renew themselves while a page shows them. One slow answer holds up no other.
+// Responses that are polled while a page shows them. A slow response does not delay others.
 import { untrack } from 'svelte';
 import { kept } from './kept';
 import { call, current } from './session.svelte';
 
-/** More answers than this are not kept for pages that are no longer shown. */
+/** The maximum number of cached responses for pages that are no longer shown. */
 const KEPT = 100;
 
-/** A page that is opened again within this time is content with the last answer. */
+/** A page that is reopened within this time uses the cached response. */
 const FRESH_MS = 1000;
 
 export interface Answer<T> {
-  /** The last one there was; undefined = none yet. */
+  /** The latest response; undefined = none yet. */
   readonly data: T | undefined;
-  /** Why there is no newer one. */
+  /** Why the last refresh failed. */
   readonly error: Error | undefined;
-  /** When the data was asked for, in ms since 1970. */
+  /** When the data was requested, in ms since 1970. */
   readonly at: number;
 }
 
@@ -22,7 +22,7 @@ class Source implements Answer<unknown> {
   data = $state.raw<unknown>();
   error = $state.raw<Error>();
   at = $state(0);
-  /** How many places show it. */
+  /** The number of subscribers. */
   shown = 0;
   private everyMs = 0;
   private timer = 0;
@@ -35,7 +35,10 @@ class Source implements Answer<unknown> {
     return !this.shown && !this.busy;
   }
 
-  /** One more place shows it. An answer that is on its way, or just came, is enough for that too. @returns ends it */
+  /**
+   * Adds a subscriber, which shares a pending or recent response. @returns a function that
+   * unsubscribes
+   */
   show(everyMs: number) {
     this.everyMs = everyMs;
     this.shown++;
@@ -108,8 +111,8 @@ function source(path: string): Source {
 }
 
 /**
- * The answer to a GET, renewed every so many seconds while the component that called this is shown.
- * @param path below /api2/json; empty = ask nothing
+ * The response to a GET, polled while the calling component is shown. @param path below /api2/json;
+ * empty = no request
  */
 export function live<T>(path: () => string, everySeconds: number): Answer<T> {
   const shown = $derived(source(path()));
@@ -130,9 +133,9 @@ export function live<T>(path: () => string, everySeconds: number): Answer<T> {
   };
 }
 
-/** The answers to several GETs, in their order; each is renewed by itself. */
+/** The responses to several GETs, in order; each is polled independently. */
 export function liveEach<T>(paths: () => string[], everySeconds: number): { readonly answers: Answer<T>[] } {
-  // As one text, which stays the same when the list is made anew.
+  // One string, which stays equal when the list is rebuilt.
   const all = $derived(paths().join('\n'));
   const shown = $derived(all.split('\n').filter(Boolean).map(source));
   $effect(() => {
@@ -147,12 +150,12 @@ export function liveEach<T>(paths: () => string[], everySeconds: number): { read
   };
 }
 
-/** Asks anew at once for what is shown and may have changed. */
+/** Immediately refreshes the shown data that may have changed. */
 export function lookAgain(paths = /resources|tasks|why|config|snapshot/) {
   sources.forEach(each => each.shown && paths.test(each.path) && each.ask());
 }
 
-/** Nobody sees what another user was told. */
+/** Keeps one user from seeing another user's data. */
 export function forgetAll() {
   sources.forEach(each => each.stop());
   sources.clear();

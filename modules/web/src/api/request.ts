@@ -1,24 +1,23 @@
-// One call of the REST API, and its refusal in words.
+// A REST API call and its error message.
 import { t } from '../ui/words';
 
 const PATIENCE_MS = 30_000;
 
-/** Headers tell whole seconds, and take a while to come. */
+/** The Date header has whole seconds and arrives with a delay. */
 const CLOCK_DOUBT_MS = 2000;
 
-/** How far the nodes' clock is before this browser's. */
+/** How far the nodes' clock is ahead of the browser's. */
 let aheadMs = 0;
 
-/** A moment of this browser's clock, by that of the nodes; both in ms since 1970. */
+/** Converts browser time to node time; both in ms since 1970. */
 export const nodesTime = (ms = Date.now()) => ms + aheadMs;
 
 export type Verb = 'GET' | 'POST' | 'PUT' | 'DELETE';
 
 export class ApiError extends Error {
   /**
-   * @param status of HTTP; 0 = nobody answered
-   * @param message for people
-   * @param fields what is wrong with single parameters
+   * @param status HTTP status; 0 = no response @param message for the user @param fields errors by
+   * parameter
    */
   constructor(
     readonly status: number,
@@ -34,7 +33,7 @@ interface Refusal {
   errors?: Record<string, string>;
 }
 
-/** What a reply says went wrong. */
+/** The error in a response. */
 export function refusal(status: number, body: Refusal | null): string {
   const fields = Object.entries(body?.errors ?? {}).map(([name, why]) => `${name}: ${why}`);
   const message = (body?.message ?? '').trim();
@@ -48,7 +47,7 @@ export function refusal(status: number, body: Refusal | null): string {
 /** @param path below /api2/json */
 export const request = async <T>(verb: Verb, path: string, parameters: Record<string, string>, csrf: string): Promise<T> => (await requestWhole<{ data: T }>(verb, path, parameters, csrf))?.data as T;
 
-/** The same, with what a few methods tell beside their data. */
+/** The same, with the extra fields that some methods return beside `data`. */
 export async function requestWhole<T>(verb: Verb, path: string, parameters: Record<string, string>, csrf: string): Promise<T | null> {
   const form = new URLSearchParams(parameters);
   const hasBody = verb === 'POST' || verb === 'PUT';

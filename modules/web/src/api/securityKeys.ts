@@ -1,7 +1,7 @@
-// Security keys, and what computers and telephones have in their place (WebAuthn).
+// Security keys and platform authenticators (WebAuthn).
 import { t } from '../ui/words';
 
-/** Why the browser or the key refused, with what helps. */
+/** The browser's or key's error, with a remedy. */
 function trouble(error: unknown): Error {
   switch ((error as Error).name) {
     case 'SecurityError':
@@ -30,8 +30,8 @@ async function answer(ask: () => Promise<Credential | null>): Promise<string> {
   }
 }
 
-/** @param challenge what the API asks a new key. @returns what the key says, for the API */
+/** @param challenge the API's registration challenge @returns the key's response, for the API */
 export const makeKey = (challenge: string) => answer(() => navigator.credentials.create({ publicKey: PublicKeyCredential.parseCreationOptionsFromJSON(JSON.parse(challenge).publicKey) }));
 
-/** @param request what the API asks a user's keys. @returns what one of them says, for the API */
+/** @param request the API's authentication challenge @returns a key's response, for the API */
 export const askKey = (request: { publicKey: PublicKeyCredentialRequestOptionsJSON }) => answer(() => navigator.credentials.get({ publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(request.publicKey) }));

@@ -1,4 +1,4 @@
-// Who is signed in. All but the ticket is kept in memory only.
+// The login session. Only the ticket is stored outside memory.
 import { UNRESTRICTED, type Permissions } from './permissions';
 import { ApiError, request, requestWhole, type Verb } from './request';
 import { COOKIE, ticketIn } from './ticket';
@@ -10,7 +10,7 @@ export interface Session {
   csrf: string;
   /** Empty on a node that is in no cluster. */
   cluster: string;
-  /** Privileges that the user has somewhere. */
+  /** Privileges that the user has on any path. */
   may: Set<string>;
 }
 
@@ -20,17 +20,17 @@ interface TicketAnswer {
   CSRFPreventionToken: string;
   clustername?: string;
   cap: Record<string, Record<string, number>>;
-  /** The password was right, and a second factor is asked for: the ticket opens nothing yet. */
+  /** The password was correct, but a second factor is required: the ticket grants no access yet. */
   NeedTFA?: number;
 }
 
-/** Where this browser keeps what it takes along to an OpenID provider. */
+/** The storage key of the state for an OpenID login. */
 const STATE = 'quorate-openid-state';
 
 let session = $state.raw<Session | null>(null);
 let refusal = $state(false);
 
-/** Whether somebody came back from an OpenID provider and was not let in. */
+/** Whether an OpenID login was rejected. */
 export const refused = () => refusal;
 
 export const current = () => session;
@@ -38,9 +38,8 @@ export const current = () => session;
 export const may = (privilege: string) => session?.may.has(privilege) ?? false;
 
 /**
- * Signs NAME@REALM in with a password, or with a ticket in its place.
- * @param challenge what this answered before; the password is the second factor then
- * @returns a challenge when a second factor is missing
+ * Logs NAME@REALM in with a password or a ticket. @param challenge the previous result; the
+ * password is then the second factor @returns a challenge if a second factor is required
  */
 export async function signIn(username: string, password: string, challenge = ''): Promise<string> {
   const answer = await request<TicketAnswer>('POST', '/access/ticket', { username, password, ...(challenge ? { 'tfa-challenge': challenge } : {}) }, '');
@@ -57,7 +56,7 @@ function enter(answer: TicketAnswer) {
   session = { user: answer.username, csrf: answer.CSRFPreventionToken, cluster: answer.clustername ?? '', may: privileges };
 }
 
-/** Sends the browser to the provider of an OpenID realm, from where it comes back to this page. */
+/** Redirects to the provider of an OpenID realm, which redirects back to this page. */
 export async function signInElsewhere(realm: string) {
   const address = await request<string>('POST', '/access/openid/auth-url', { realm, 'redirect-url': home() }, '');
   sessionStorage.setItem(STATE, new URL(address).searchParams.get('state') ?? '');
@@ -66,7 +65,7 @@ export async function signInElsewhere(realm: string) {
 
 const home = () => `${location.origin}/`;
 
-/** Ends a login that this browser began, and no other: a link must not sign anybody in. */
+/** Completes only a login that this browser began, so that a link cannot log anyone in. */
 async function comeBack() {
   const back = new URLSearchParams(location.search);
   const [code, state] = [back.get('code'), back.get('state')];
@@ -88,7 +87,7 @@ export function signOut() {
   session = null;
 }
 
-/** Goes on with the ticket of this browser, if it is still good. */
+/** Resumes the session if the browser's ticket is still valid. */
 async function renew() {
   const kept = ticketIn(document.cookie, Date.now() / 1000);
   if (!kept) {
@@ -101,7 +100,7 @@ async function renew() {
   try {
     await signIn(kept.user, kept.ticket);
   } catch (error) {
-    // A node that does not answer says nothing about the ticket.
+    // An unreachable node does not invalidate the ticket.
     if (error instanceof ApiError && error.status === 401 && session === asked) {
       signOut();
     }
@@ -129,7 +128,7 @@ export function ownPermissions(): Promise<Permissions> {
     .finally(() => (permissionsRequest = undefined)));
 }
 
-/** A GET with what the API tells beside its data. */
+/** A GET that also returns the fields beside `data`. */
 export const callWhole = async <T>(path: string): Promise<Partial<T>> => (await asUser(requestWhole<T>('GET', path, {}, ''))) ?? {};
 
 async function asUser<T>(answer: Promise<T>): Promise<T> {
@@ -137,7 +136,7 @@ async function asUser<T>(answer: Promise<T>): Promise<T> {
   try {
     return await answer;
   } catch (error) {
-    // Refusals come late: somebody may have signed in again meanwhile.
+    // The error may arrive after a new login.
     if (error instanceof ApiError && error.status === 401 && session === asked) {
       signOut();
     }

@@ -1,28 +1,28 @@
-// The ticket lies in the cookie that the API reads.
+// The ticket is stored in the cookie that the API reads.
 export const COOKIE = 'PVEAuthCookie';
 const LIFETIME_SECONDS = 2 * 3600;
 
-/** A second factor as the API takes it: an app shows six digits, codes on paper are longer. */
+/** A second factor in the API's format: a TOTP code has six digits, recovery keys are longer. */
 export function secondFactor(code: string): string {
   const plain = code.replace(/\s/g, '');
   return `${/^\d{6}$/.test(plain) ? 'totp' : 'recovery'}:${plain}`;
 }
 
-/** What a login may be answered with. */
+/** The second factors that a login accepts. */
 export interface Asked {
   webauthn?: { publicKey: PublicKeyCredentialRequestOptionsJSON };
-  /** Whether a code will do as well. */
+  /** Whether a code is accepted too. */
   codes: boolean;
 }
 
-/** What a half ticket asks for. */
+/** The second factors that a partial ticket requires. */
 export function asked(ticket: string): Asked {
   const challenge = /^PVE:!tfa!([^:]+):/.exec(ticket);
   const kinds = challenge ? JSON.parse(decodeURIComponent(challenge[1].replaceAll('+', ' '))) : {};
   return { webauthn: kinds.webauthn, codes: !kinds.webauthn || 'totp' in kinds || 'recovery' in kinds };
 }
 
-/** The ticket in a page's cookies, unless it is too old to be of use. */
+/** The ticket in the page's cookies, unless it has expired. */
 export function ticketIn(cookies: string, nowSeconds: number): { ticket: string; user: string } | null {
   const cookie = cookies.split('; ').find(part => part.startsWith(`${COOKIE}=`));
   const ticket = cookie ? decodeURIComponent(cookie.slice(COOKIE.length + 1)) : '';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // One guest or many, each by the node that it is on.
+  // Backs up one or more guests, each on its own node.
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import { label } from '../guests/actions';
@@ -22,7 +22,7 @@
   const saved = guests.filter(guest => !guest.template);
   const places = grouped(saved, guest => guest.node);
 
-  /** Those that all the guests' nodes have. */
+  /** The storages available on all of the guests' nodes. */
   const looked = Promise.all([...places.keys()].map(node => targetsOn(node, 'backup'))).then(([first = [], ...others]) => {
     storages = first.filter(each => others.every(other => other.some(one => one.storage === each.storage)));
     storage = (storages.find(each => each.shared) ?? storages[0])?.storage ?? '';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Which guests are saved when, and which are not.
+  // Backup jobs, and the guests without one.
   import { live, lookAgain, type Answer } from '../api/live.svelte';
   import { call, may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';

@@ -1,4 +1,4 @@
-// Backup jobs, and which guests none of them saves.
+// Backup jobs, and the guests that none of them covers.
 import type { Guest } from '../guests/guests';
 import { list, n, t } from '../ui/words';
 
@@ -8,7 +8,7 @@ export interface Job {
   schedule?: string;
   storage?: string;
   all?: number;
-  /** Numbers of guests. */
+  /** VMIDs. */
   vmid?: string;
   exclude?: string;
   pool?: string;
@@ -20,7 +20,7 @@ export interface Job {
 
 const ids = (those: string | number | undefined) => String(those ?? '').split(/[,; ]+/).filter(Boolean);
 
-/** Pools are not looked into: what one has counts as saved. */
+/** Pool membership is not resolved: guests of a job's pool count as covered. */
 export function unsaved(guests: Guest[], jobs: Job[]): Guest[] {
   const running = jobs.filter(job => job.enabled);
   const saves = (job: Job, id: string) => job.pool !== undefined || (job.all ? !ids(job.exclude).includes(id) : ids(job.vmid).includes(id));

@@ -13,7 +13,7 @@
   let storage = $state(true);
 
   async function add() {
-    // With one copy left nothing is written: it might be the one that is lost.
+    // Writes stop when one replica is left, since it might be lost too.
     const least = String(Math.min(2, Number(size)));
     await ended(await call<string>('POST', `/nodes/${node}/ceph/pool`, { name, size, min_size: least, ...(storage ? { add_storages: '1' } : {}) }));
     lookAgain(/ceph|resources/);

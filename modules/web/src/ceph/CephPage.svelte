@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Ceph: is it well, what is to be done, its disks, pools and monitors.
+  // Ceph's health, remedies, OSDs, pools and monitors.
   import { live, lookAgain, type Answer } from '../api/live.svelte';
   import { call, current, may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
@@ -24,7 +24,7 @@
   const nodes = $derived(onlineIn(resources.data).map(node => node.node));
   const node = $derived(nodes[0]);
   const health = live<Trouble[]>(() => '/cluster/ceph/health', 10);
-  /** Nothing more is asked of a cluster without Ceph. */
+  /** No further requests for a cluster without Ceph. */
   const path = $derived(health.data && node ? `/nodes/${node}/ceph` : '');
   const tree = live<{ root: Parameters<typeof osdsIn>[0] }>(() => (path ? `${path}/osd` : ''), 10);
   const pools = live<Pool[]>(() => (path ? `${path}/pool` : ''), 15);

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // From nothing to monitors on three nodes. What was done before is left as it is, so that it can be tried again.
+  // Sets up Ceph with monitors on three nodes. Completed steps are skipped, so it can be retried.
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import { ended } from '../guests/actions';
@@ -11,7 +11,7 @@
 
   const { nodes, close }: { nodes: string[]; close: () => void } = $props();
 
-  /** More make no quorum safer against the loss of one node. */
+  /** More monitors are not needed to tolerate one node failure. */
   const MONITORS = 3;
 
   let network = $state('');

@@ -1,4 +1,4 @@
-// Ceph as the API tells it: its own words, and those that people need.
+// Ceph's status from the API, and its descriptions for users.
 import { n, t } from '../ui/words';
 
 /** A row of /cluster/ceph/health. */
@@ -33,7 +33,7 @@ export interface Pool {
   min_size: number;
   pg_num: number;
   bytes_used: number;
-  /** A share. */
+  /** A fraction. */
   percent_used: number;
 }
 
@@ -53,7 +53,7 @@ export function osdsIn(branch: Branch | Osd | undefined): Osd[] {
   return 'status' in branch ? [branch] : (branch.children ?? []).flatMap(osdsIn);
 }
 
-/** How it is, in a sentence. */
+/** The health in one sentence. */
 export function verdict(troubles: Trouble[], osds: Osd[]): string {
   const down = osds.filter(osd => osd.status !== 'up').length;
   if (troubles.some(trouble => trouble.severity === 'error')) {

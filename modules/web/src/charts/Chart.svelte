@@ -8,7 +8,7 @@
 </script>
 
 <script lang="ts">
-  // One quantity over time, its figure of now above it, or that of the moment pointed at.
+  // One metric over time, with its current value, or the value under the pointer, above it.
   import { onMount } from 'svelte';
   import type uPlot from 'uplot';
   import 'uplot/dist/uPlot.min.css';
@@ -21,7 +21,7 @@
     /** Their names, when there are two. */
     names?: string[];
     text: (value: number) => string;
-    /** The whole, of which a share is drawn. */
+    /** The total, of which a fraction is drawn. */
     max?: number;
   }
 
@@ -38,14 +38,14 @@
   const times = $derived(lines.times);
   const values = $derived(lines.values);
 
-  /** The moment under the pointer, as its place in the series. */
+  /** The index of the sample under the pointer. */
   let pointed = $state<number>();
 
   const figures = $derived(values.map(series => (pointed === undefined ? series.findLast(value => value !== null) : series[pointed]) ?? null));
   const figure = (index: number) => (figures[index] === null ? '' : text(figures[index]));
   const top = $derived(max ?? Math.max(1, ...values.flat().map(value => value ?? 0)) * 1.15);
 
-  /** A token's colour as a canvas knows it. */
+  /** A design token's colour, resolved for a canvas. */
   function resolved(token: string): string {
     probe.style.color = `var(${token})`;
     return getComputedStyle(probe).color;

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // How busy a guest or node, or how full a storage was: from its node's history, and what the console saw since.
+  // The usage of a guest, node or storage, from the node's metric history and the console's own
+  // samples.
   import { MediaQuery } from 'svelte/reactivity';
   import { live } from '../api/live.svelte';
   import { ApiError, nodesTime } from '../api/request';
@@ -17,7 +18,7 @@
     path: string;
     /** Bytes of memory, or of a storage. */
     total: number;
-    /** Something happens now: the last minutes are shown first. */
+    /** There is current activity: the last minutes are shown first. */
     busy: boolean;
   }
 
@@ -57,7 +58,7 @@
     return untilNow(past, busy || kind === 'storage' ? own : []);
   });
 
-  /** Lines of a chart. What the console itself does not see comes from the history alone. */
+  /** The series of a chart. Metrics that the console does not sample come only from the history. */
   function lines(...keys: (keyof Row)[]): Lines {
     const told = recently && !own.some(sample => keys[0] in sample && sample[keys[0] as keyof typeof sample] !== undefined) ? lastMinutes(past ?? [], [], now) : rows;
     return { times: told.map(row => row.time), values: keys.map(key => told.map(row => row[key] ?? null)) };

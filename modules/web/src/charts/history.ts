@@ -1,7 +1,7 @@
-// A node's history and what the console saw since, as one line with the gaps that there were.
+// Merges a node's metric history with the console's samples, keeping gaps.
 import type { Sample } from './samples';
 
-/** A row of rrddata. What was unknown is missing in it; a node's history names the memory otherwise. */
+/** A row of rrddata. Unknown values are absent; a node's history uses another key for memory. */
 export interface Row extends Partial<Sample> {
   time: number;
   memused?: number;
@@ -12,22 +12,22 @@ export interface Row extends Partial<Sample> {
 /** How far back the last minutes go, in seconds. */
 const RECENT = 600;
 
-/** Seconds between two rows when there are too few to tell. */
+/** The default step in seconds, if there are too few rows to derive it. */
 const STEP = 60;
 
-/** After so many steps without a row nothing is known. */
+/** This many steps without a row are a gap. */
 const TOLERANCE = 2.5;
 
 const known = (row: Row) => row.cpu !== undefined || row.used !== undefined;
 
 const stepOf = (rows: Row[]) => (rows.length > 1 ? Math.max(1, rows[1].time - rows[0].time) : STEP);
 
-/** A row without values wherever none came for too long, so that no line leads across. */
+/** Inserts an empty row into each gap, so that no line is drawn across it. */
 function withGaps(rows: Row[], step: number): Row[] {
   return rows.flatMap((row, index) => (index > 0 && row.time - rows[index - 1].time > step * TOLERANCE ? [{ time: rows[index - 1].time + 1 }, row] : [row]));
 }
 
-/** What was seen, with one row for each step as the history has them. */
+/** The samples, reduced to one row per step of the history. */
 function averaged(seen: Sample[], start: number, step: number): Row[] {
   const groups = new Map<number, Sample[]>();
   for (const sample of seen) {
@@ -43,7 +43,7 @@ function averaged(seen: Sample[], start: number, step: number): Row[] {
   });
 }
 
-/** The history, which ends a step or two ago, and after it what was seen since. */
+/** The history, which ends a step or two ago, followed by newer samples. */
 export function untilNow(history: Row[], seen: Sample[]): Row[] {
   const step = stepOf(history);
   const last = history.findLast(known)?.time ?? 0;
@@ -55,7 +55,7 @@ export function untilNow(history: Row[], seen: Sample[]): Row[] {
   return withGaps([...past, ...averaged(since, last, step)], step);
 }
 
-/** The last minutes: what was seen, and the history where nobody looked. */
+/** The last minutes: samples, filled in from the history where there are none. */
 export function lastMinutes(history: Row[], seen: Sample[], now: number): Row[] {
   const step = stepOf(history);
   const unseen = history.filter(row => known(row) && row.time > now - RECENT && row.time < now && !seen.some(sample => Math.abs(sample.time - row.time) < step));

@@ -1,4 +1,5 @@
-// What the console saw of guests and nodes since it was opened: charts begin at once, without a word from any history.
+// The console's own samples of guests and nodes, so that charts can be drawn without a metric
+// history.
 
 /** A row of /cluster/resources, as far as it is drawn. */
 export interface Measured {
@@ -13,11 +14,13 @@ export interface Measured {
   diskwrite?: number;
 }
 
-/** One moment: shares and bytes as they were, the rest in bytes per second since the moment before. */
+/**
+ * One sample: fractions and bytes as read, the rest in bytes per second since the previous sample.
+ */
 export interface Sample {
   /** Seconds since 1970. */
   time: number;
-  /** Absent where nobody counts, as all that follow. */
+  /** Absent without a counter, as are the following fields. */
   cpu?: number;
   mem?: number;
   /** Of a storage. */
@@ -30,7 +33,7 @@ export interface Sample {
 
 type Counter = 'netin' | 'netout' | 'diskread' | 'diskwrite';
 
-/** Ten minutes, at a look each three seconds. */
+/** Ten minutes, at one sample every three seconds. */
 const KEPT = 200;
 
 export class Samples {
@@ -45,7 +48,7 @@ export class Samples {
         return;
       }
       const seconds = before ? time - before.time : 0;
-      // A counter that went back began anew, with the guest's process.
+      // A counter that decreased was reset by a restart of the guest's process.
       const rate = (key: Counter) => (row[key] === undefined || seconds <= 0 ? undefined : Math.max(0, row[key] - (before?.row[key] ?? 0)) / seconds);
       const own = this.series.get(row.id) ?? [];
       if (before) {

@@ -4,10 +4,10 @@ import { Samples, type Measured, type Sample } from './samples';
 const samples = new Samples();
 let looks = 0;
 
-/** Counts the looks for those who draw them. */
+/** Counts the samples, so that charts are redrawn. */
 let version = $state(0);
 
-/** @param atMs when the rows were asked for */
+/** @param atMs when the rows were requested */
 export function see(rows: Measured[], atMs: number) {
   samples.add(rows, nodesTime(atMs) / 1000);
   version = ++looks;

@@ -12,7 +12,7 @@
 
   export const keys = () => rfb.sendCtrlAltDel();
 
-  /** Types a text as if it were pasted; a screen has no clipboard before its system runs. */
+  /** Pastes text by typing it, because a guest has no clipboard before its OS runs. */
   export function type(text: string) {
     for (const character of text) {
       rfb.sendKey(keysym(character), null);

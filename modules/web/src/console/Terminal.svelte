@@ -10,7 +10,7 @@
 
   const { path, proxy, connected, ended }: { path: string; proxy: Proxy } & Connection = $props();
 
-  /** A proxy between the browser and the node may give up a connection that is silent; the node itself never does. */
+  /** A proxy between the browser and the node may close an idle connection; the node never does. */
   const PING_MS = 60_000;
 
   let box: HTMLElement;

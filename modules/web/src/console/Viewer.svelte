@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A console: connects, says why it does not, and connects again.
+  // A console: connects, shows errors, and reconnects.
   import type { Component, Snippet } from 'svelte';
   import { call } from '../api/session.svelte';
   import Icon from '../ui/Icon.svelte';
@@ -10,14 +10,14 @@
   interface Properties {
     /** Whose console it is. */
     title: Snippet;
-    /** Beside the buttons that all have. */
+    /** Additional buttons. */
     choices?: Snippet;
     /** Of the guest or node, below /api2/json; none while it is unknown. */
     path?: string;
-    /** Text instead of a screen. */
+    /** A terminal instead of a graphical screen. */
     serial: boolean;
     runs: boolean;
-    /** Stands in the place of the console of what does not run. */
+    /** Shown instead of the console while the guest is not running. */
     off: Snippet;
   }
 
@@ -25,10 +25,10 @@
 
   type Shown = Component<{ path: string; proxy: Proxy } & Connection, { type: (text: string) => void; keys?: () => void }>;
 
-  /** Large, so loaded when they are wanted. */
+  /** These are large, so they are loaded on demand. */
   const KINDS = { vncproxy: () => import('./Screen.svelte'), termproxy: () => import('./Terminal.svelte') };
 
-  /** A guest that moves is away for a moment. */
+  /** A migrating guest is briefly unreachable. */
   const AGAIN_MS = 1500;
 
   let opened = $state.raw<{ component: Shown; proxy: Proxy; path: string; serial: boolean }>();
@@ -37,7 +37,10 @@
   let trouble = $state('');
   let frame: HTMLElement;
   let again = 0;
-  /** Only the last one counts: the guest may have moved since another began, or the other console be wanted. */
+  /**
+   * Only the latest attempt counts: the guest may have migrated, or the user may have switched
+   * consoles.
+   */
   let tries = 0;
 
   async function connect(where: string, terminal: boolean) {
@@ -62,7 +65,7 @@
     }
   }
 
-  // Anew when the guest is started, moves to another node, or the other console is wanted.
+  // Reconnects when the guest starts or migrates, or the user switches consoles.
   $effect(() => {
     if (path && runs) {
       connect(path, serial);

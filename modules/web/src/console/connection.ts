@@ -1,6 +1,6 @@
-/** What a console tells of its connection. */
+/** A console's connection events. */
 export interface Connection {
   connected: () => void;
-  /** @param clean ended in order, as when the guest was shut down */
+  /** @param clean closed normally, as when the guest was shut down */
   ended: (clean: boolean) => void;
 }

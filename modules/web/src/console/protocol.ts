@@ -1,4 +1,4 @@
-// How the API's consoles are reached: a ticket first, then a WebSocket that it opens.
+// The console protocol: get a ticket, then open a WebSocket with it.
 
 /** What vncproxy and termproxy answer. */
 export interface Proxy {
@@ -25,7 +25,10 @@ export const message = {
   ping: () => '2',
 };
 
-/** X11's name of a character's key: Latin-1 has its own numbers, the rest is Unicode's with a mark. */
+/**
+ * The X11 keysym of a character: Latin-1 maps directly, the rest is the Unicode code point plus an
+ * offset.
+ */
 export const keysym = (character: string): number => {
   const code = character.codePointAt(0) ?? 0;
   if (character === '\n') {

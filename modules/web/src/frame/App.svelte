@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The console for who is signed in, the form for everybody else.
+  // The console after login, else the login form.
   import { forgetAll } from '../api/live.svelte';
   import { current } from '../api/session.svelte';
   import Frame from './Frame.svelte';

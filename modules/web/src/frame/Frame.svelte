@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The frame around every page: who is signed in, which page the address names, what failed.
+  // The frame around every page: user, routing and error messages.
   import { onMount } from 'svelte';
   import AccessPage from '../access/AccessPage.svelte';
   import { follow } from '../api/changes';
@@ -54,7 +54,7 @@
     ['tasks', t('Tasks')],
   ];
 
-  /** Tabs light up for the pages below them too. */
+  /** A tab is also highlighted for its subpages. */
   const TAB_OF: Record<string, string> = { incident: 'incidents', guest: 'guests', console: 'guests', task: 'tasks' };
 
   const resources = live<Resource[]>(() => '/cluster/resources', 3);

@@ -18,12 +18,12 @@
   let password = $state('');
   let realm = $state('pam');
   let code = $state('');
-  /** Of the password that was right, when a second factor is asked for. */
+  /** The challenge after a correct password, if a second factor is required. */
   let challenge = $state('');
   let trouble = $state(refused() ? t('The user whom the provider names may not sign in here.') : '');
   let busy = $state(false);
   const factors = $derived(asked(challenge));
-  /** A provider asks for name and password, and this page must not. */
+  /** The provider asks for the credentials; this page must not. */
   const elsewhere = $derived(realms.find(each => each.realm === realm)?.type === 'openid');
 
   request<Realm[]>('GET', '/access/domains', {}, '').then(

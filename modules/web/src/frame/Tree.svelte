@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Nodes, or pools or tags, and their guests, beside every page. Only the rows that are seen are drawn.
+  // The resource tree: guests by node, pool or tag. Only visible rows are rendered.
   import { tick } from 'svelte';
   import type { Answer } from '../api/live.svelte';
   import { find, guestsIn, nodesIn, sign, type Guest, type Resource } from '../guests/guests';
@@ -22,7 +22,7 @@
   let top = $state(0);
   let height = $state(800);
 
-  /** Larger under a finger, and for those who like room. */
+  /** Larger on touch screens and in the comfortable density. */
   const measured = () => parseFloat(getComputedStyle(document.documentElement).getPropertyValue('--row')) || 26;
 
   showDensity();
@@ -30,7 +30,7 @@
   let view = $state(keptView());
   let folded = $state.raw<ReadonlySet<string>>(keptFolded());
 
-  // What is looked for is shown wherever it is.
+  // Search results are shown even in collapsed folders.
   const rows = $derived(rowsOf(view, nodesIn(resources.data), find(guestsIn(resources.data), wanted), wanted ? undefined : folded, view === 'kind' && !wanted ? placesIn(resources.data) : []));
   const first = $derived(Math.max(0, Math.floor(top / rowHeight) - SPARE));
   const drawn = $derived(rows.slice(first, first + Math.ceil(height / rowHeight) + 2 * SPARE));
@@ -94,7 +94,7 @@
   let point = new DOMRect();
   let open = $state(false);
 
-  /** The menu of a guest where the pointer, or the focus, is. */
+  /** Opens a guest's context menu at the pointer or the focus. */
   function menu(event: MouseEvent, guest: Guest) {
     event.preventDefault();
     const row = (event.currentTarget as HTMLElement).getBoundingClientRect();
@@ -102,7 +102,7 @@
     pointed = guest;
     const show = () => document.getElementById('pointed')?.showPopover();
     if (event.buttons) {
-      // Browsers close what is open when the button is let go.
+      // Browsers close open popovers when the button is released.
       addEventListener('pointerup', () => setTimeout(show), { once: true });
     } else {
       show();

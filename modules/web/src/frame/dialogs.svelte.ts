@@ -1,4 +1,4 @@
-// The dialog over the page. Menus can open one though they vanish themselves.
+// The modal dialog. It outlives the menu that opened it.
 import type { Component } from 'svelte';
 
 interface Shown {

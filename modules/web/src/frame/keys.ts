@@ -1,4 +1,5 @@
-// Single keys: "/" finds, "?" explains, letters press what has their `data-key`.
+// Keyboard shortcuts: "/" searches, "?" shows help, and a letter activates the element with that
+// `data-key`.
 
 const OFF = 'quorate-letters-off';
 
@@ -12,13 +13,13 @@ export function setLetters(on: boolean) {
   }
 }
 
-/** What takes keys itself. */
+/** Elements that handle keys themselves. */
 const TYPING = 'input, select, textarea, canvas, dialog, dialog *, [popover] *';
 
-/** Only these; the others need Enter as well, for a key is pressed quickly. */
+/** Only these act immediately; the others also need Enter, to prevent accidents. */
 const AT_ONCE = 'a, [aria-haspopup]';
 
-/** @param explain shows which keys there are */
+/** @param explain shows the shortcut help */
 export function press(event: KeyboardEvent, explain: () => void) {
   if (event.ctrlKey || event.metaKey || event.altKey || (event.target instanceof Element && event.target.matches(TYPING))) {
     return;

@@ -1,4 +1,4 @@
-// Refusals and failures: they stay until they are closed, whatever page is shown by then.
+// Error messages stay until they are closed, even across pages.
 import type { Choice } from '../ui/choice';
 
 const MESSAGES_MAX = 4;
@@ -6,7 +6,7 @@ const MESSAGES_MAX = 4;
 export interface Message {
   title: string;
   text: string;
-  /** Where more is said. */
+  /** A link to details. */
   href?: string;
   remedy?: Choice;
 }
@@ -20,7 +20,7 @@ export function tell(message: Message) {
   shown = [...shown, { ...message, id: ++lastId }].slice(-MESSAGES_MAX);
 }
 
-/** Does what was clicked. @param refused the message's title when this fails */
+/** Runs a user action. @param refused the title of the error message */
 export async function attempt(refused: string, what: () => Promise<unknown>) {
   try {
     await what();

@@ -6,7 +6,7 @@ addEventListener('hashchange', () => {
   route = parse(location.hash);
 });
 
-/** What the address names now. */
+/** The current route. */
 export const place = () => route;
 
 /** Changes what a page shows; "Back" leads to the page before. */

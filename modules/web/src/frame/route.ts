@@ -1,4 +1,4 @@
-// The address says which page is shown, so that it can be kept and sent.
+// The URL identifies the page, so that it can be bookmarked and shared.
 
 export interface Route {
   page: string;

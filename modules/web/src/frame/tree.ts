@@ -1,4 +1,4 @@
-// The rows beside every page: guests below their nodes, pools or tags.
+// The rows of the resource tree: guests by node, pool or tag.
 import { tagsOf, type Guest, type NodeRow } from '../guests/guests';
 import type { Place } from '../storage/storages';
 import { grouped } from '../ui/grouped';
@@ -41,7 +41,7 @@ export function rowsOf(view: View, nodes: NodeRow[], guests: Guest[], folded: Re
     });
   }
   const rest = view === 'pool' ? t('in no pool') : t('without a tag');
-  // A guest stands below each of its tags.
+  // A guest appears under each of its tags.
   const spots = guests.flatMap(guest => (view === 'pool' ? [guest.pool ?? ''] : tagsOf(guest).length ? tagsOf(guest) : ['']).map(place => ({ place, guest })));
   return [...grouped(spots, each => each.place)]
     .sort(([a], [b]) => Number(a === '') - Number(b === '') || a.localeCompare(b))
@@ -63,7 +63,7 @@ export const keepView = (view: View) => localStorage.setItem(VIEW, view);
 
 export const isRoomy = () => localStorage.getItem(ROOMY) !== null;
 
-/** How much room each row has, on this and the next visits. */
+/** The row density, which is remembered across visits. */
 export function setRoomy(on: boolean) {
   if (on) {
     localStorage.setItem(ROOMY, '1');

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // All that can be done to a guest, in one menu.
+  // The menu of all actions on a guest.
   import Menu from '../ui/Menu.svelte';
   import { t } from '../ui/words';
   import { every, label } from './actions';

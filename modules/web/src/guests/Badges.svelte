@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What the name does not say.
+  // Badges for a guest's properties.
   import { t } from '../ui/words';
   import { haWord, tagsOf, type Guest } from './guests';
 

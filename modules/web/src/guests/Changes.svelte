@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Who changed what of a guest, and the way back.
+  // A guest's configuration history, with undo.
   import { live } from '../api/live.svelte';
   import { may } from '../api/session.svelte';
   import { attempt } from '../frame/messages.svelte';

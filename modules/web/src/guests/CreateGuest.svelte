@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A new guest with defaults that work: a name is all it needs.
+  // Creates a guest with working defaults; only a name is required.
   import { lookAgain, type Answer } from '../api/live.svelte';
   import { call, may, ownPermissions } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -57,7 +57,7 @@
     () => {},
   );
 
-  /** What the node has, which may take a moment to find out. */
+  /** The node's resources, which may take a moment to load. */
   let looked = Promise.resolve();
 
   $effect(() => {

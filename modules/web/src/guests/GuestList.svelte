@@ -1,5 +1,5 @@
 <script lang="ts">
-  // All guests of the cluster, and what can be done to them.
+  // All guests of the cluster, with their actions.
   import type { Answer } from '../api/live.svelte';
   import { may } from '../api/session.svelte';
   import BackUp from '../backup/BackUp.svelte';
@@ -20,7 +20,7 @@
 
   const { resources, query }: { resources: Answer<Resource[]>; query: URLSearchParams } = $props();
 
-  /** As many as are drawn quickly; the field finds the others. */
+  /** Limited for fast rendering; the search field finds the others. */
   const SHOWN = 200;
 
   let whole = $state(false);

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // One guest: how it is, why it is there, what it is made of, what was done to it.
+  // One guest: status, placement, hardware and tasks.
   import { live, type Answer } from '../api/live.svelte';
   import Charts from '../charts/Charts.svelte';
   import Running from '../tasks/Running.svelte';
@@ -29,7 +29,7 @@
   const why = live<Reasons>(() => (guest ? `/cluster/ha/quorate/why/${isVm ? 'vm' : 'ct'}:${id}` : ''), 5);
   const here = live<Task[]>(() => (guest ? `${node}/tasks?vmid=${id}&source=all&limit=${TASKS}` : ''), 5);
   const everywhere = live<Task[]>(() => '/cluster/tasks', 3);
-  /** A console is open as long as somebody looks: that is no work. */
+  /** An open console is a task, but does not make the guest busy. */
   const now = $derived((everywhere.data ?? []).filter(task => task.id === id && !task.endtime && !/proxy$/.test(task.type)));
 </script>
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What a guest is made of; each value leads to its change.
+  // A guest's hardware; each value opens its editor.
   import { live, lookAgain } from '../api/live.svelte';
   import { call, may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';

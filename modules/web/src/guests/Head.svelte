@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Which guest, how it is, what can be done to it: the usual with one click, all with two.
+  // A guest's name, status and actions: common ones as buttons, all in a menu.
   import { may } from '../api/session.svelte';
   import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What a guest says of itself, by its agent: addresses first, since they are looked for most.
+  // Information from the guest agent, with the addresses first.
   import { live } from '../api/live.svelte';
   import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
@@ -17,7 +17,7 @@
   const cards = live<{ result: Card[] }>(() => `${agent}/network-get-interfaces`, 30);
   const system = live<{ result: { 'pretty-name'?: string; 'kernel-release'?: string } }>(() => `${agent}/get-osinfo`, 300);
 
-  /** Addresses that every guest has tell nothing. */
+  /** Addresses that every guest has are omitted. */
   const OWN = /^(?:127\.|::1$|fe80:)/i;
 
   const placed = $derived((cards.data?.result ?? []).map(card => ({ name: card.name, addresses: (card['ip-addresses'] ?? []).map(each => each['ip-address']).filter(each => !OWN.test(each)) })).filter(card => card.addresses.length));

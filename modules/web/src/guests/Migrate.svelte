@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Moves guests to another node: what is in the way, how long it takes, how far it is.
+  // Migrates guests: obstacles, estimated duration and progress.
   import { onDestroy } from 'svelte';
   import { live } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
@@ -58,7 +58,7 @@
       })
       .filter(place => place.going.length),
   );
-  /** Where most can go, and of these the one with most room. */
+  /** The node that can take the most guests, then the one with the most free memory. */
   const best = $derived([...places].sort((a, b) => b.able.length - a.able.length || b.free - a.free)[0]);
   const asked = $derived(conditions.size === moving.length);
   const place = $derived(places.find(each => each.node === wish) ?? (asked ? best : undefined));

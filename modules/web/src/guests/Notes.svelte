@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What people wrote about a guest.
+  // A guest's notes.
   import { may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
   import Markdown from '../ui/Markdown.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Says what is lost, and asks for the number: it cannot be undone.
+  // Lists what will be lost and asks for the VMID, because removal cannot be undone.
   import { live, lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // States that a guest can go back to, as the tree they are.
+  // A guest's snapshot tree.
   import { live, lookAgain } from '../api/live.svelte';
   import { call, may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';

@@ -11,7 +11,7 @@
 </script>
 
 <script lang="ts">
-  // Why a guest is where it is, in HA's own words.
+  // HA's explanation of a guest's placement.
   import { incident } from '../incidents/losses';
   import Icon from '../ui/Icon.svelte';
   import { moment } from '../ui/units';
@@ -19,7 +19,7 @@
 
   const { why }: { why: Reasons } = $props();
 
-  /** The node whose loss it was. */
+  /** The node that failed. */
   const lost = (text: string) => /^recovered from (\S+) to /.exec(text)?.[1];
 </script>
 

@@ -1,4 +1,4 @@
-// What can be done to a guest, each with what it does, and what came of it.
+// The actions on a guest and their results.
 import { lookAgain } from '../api/live.svelte';
 import { call, current, may } from '../api/session.svelte';
 import BackUp from '../backup/BackUp.svelte';
@@ -21,7 +21,10 @@ interface TaskState {
   exitstatus?: string;
 }
 
-/** Waits for the end of a task. @param upid null = it was done at once @throws Error its own last words, when it failed */
+/**
+ * Waits for a task to finish. @param upid null = there is no task @throws Error the task's error,
+ * if it failed
+ */
 export async function ended(upid: string | null) {
   while (upid) {
     const task = await call<TaskState>('GET', `${pathOf(upid)}/status`);
@@ -39,7 +42,7 @@ export async function ended(upid: string | null) {
 
 export const label = (guest: Guest) => `${guest.name} (${guest.vmid})`;
 
-/** What helps against a refusal, where the console can do it. */
+/** The remedy for an error, if the console can apply it. */
 function remedy(guest: Guest, what: string, why: string): Choice | undefined {
   if (what === 'status/shutdown' && /shut ?down|timeout|within/i.test(why)) {
     return { label: t('Stop it at once'), run: () => act(guest, 'status/stop', t('Could not stop {guest}', { guest: label(guest) })) };
@@ -47,10 +50,7 @@ function remedy(guest: Guest, what: string, why: string): Choice | undefined {
   return undefined;
 }
 
-/**
- * @param what of its methods: status/start, migrate
- * @param refused the message's title when this fails
- */
+/** @param what the method: status/start, migrate @param refused the title of the error message */
 export async function act(guest: Guest, what: string, refused: string, parameters: Record<string, string> = {}) {
   let task = '';
   try {
@@ -63,10 +63,10 @@ export async function act(guest: Guest, what: string, refused: string, parameter
   }
 }
 
-/** Nothing can be asked of a node that is gone. */
+/** An offline node accepts no requests. */
 const isReachable = (guest: Guest) => guest.type === 'qemu' && guest.status !== 'unknown';
 
-/** The power switch that is wanted most, then the others. */
+/** The power actions, the most likely first. */
 export function power(guest: Guest): Choice[] {
   if (!isReachable(guest) || guest.template || !may('VM.PowerMgmt')) {
     return [];
@@ -107,7 +107,7 @@ const unlock = (guest: Guest) =>
     lookAgain(/resources|config/);
   });
 
-/** What is done to a guest as a whole. */
+/** Actions on the whole guest. */
 export function further(guest: Guest): Choice[] {
   if (!isReachable(guest)) {
     return [];
@@ -133,9 +133,9 @@ export function further(guest: Guest): Choice[] {
 
 const mayMove = (guest: Guest) => isReachable(guest) && !guest.template && may('VM.Migrate');
 
-/** To another node, where it may. */
+/** Migration, where permitted. */
 export const migration = (guest: Guest): Choice[] =>
   mayMove(guest) ? [{ label: t('Migrate…'), hint: guest.status === 'running' ? t('to another node, while it runs') : t('to another node'), run: () => open(Migrate, { guests: [guest] }) }] : [];
 
-/** All that can be done to it. */
+/** All actions. */
 export const every = (guest: Guest): Choice[] => [...power(guest), ...migration(guest), ...further(guest)];

@@ -1,4 +1,4 @@
-// What can be done to many guests at once.
+// Bulk actions on guests.
 import { t } from '../ui/words';
 import type { Guest } from './guests';
 
@@ -7,9 +7,9 @@ export interface Kind {
   danger?: boolean;
   privilege: string;
   label: () => string;
-  /** What happens, before it does. */
+  /** The description shown before the action. */
   tells: () => string;
-  /** Why a guest is left out. */
+  /** Why a guest is skipped. */
   obstacle: (guest: Guest) => string | undefined;
 }
 
@@ -22,10 +22,10 @@ export const BULK: Kind[] = [
   { what: 'status/stop', privilege: 'VM.PowerMgmt', danger: true, label: () => t('Stop'), tells: () => t('At once; what they have not written is lost.'), obstacle: guest => never(guest) ?? (isOff(guest) ? t('is off already') : undefined) },
 ];
 
-/** More at once would make a node's disks the slowest part. */
+/** More parallel actions would saturate a node's disks. */
 const AT_ONCE = 3;
 
-/** Does it to all of them, a few at a time, in their order. */
+/** Runs the action on all guests, in order, a few at a time. */
 export async function eachOf(guests: Guest[], one: (guest: Guest) => Promise<unknown>) {
   const waiting = [...guests];
   const worker = async () => {

@@ -1,4 +1,4 @@
-// What was changed of a guest's configuration, from the history of its file.
+// A guest's configuration changes, from its file's history.
 
 export interface HistoryRow {
   number: number;
@@ -16,13 +16,16 @@ export interface Changed {
   after?: string;
 }
 
-/** Data or identity hang on these: an old text does not bring them back. */
+/** Data or identity depend on these options, so restoring the old text would not restore them. */
 const LASTING = /^(?:ide|sata|scsi|virtio|unused|efidisk|tpmstate)\d+$|^(?:lock|parent|template|vmgenid|smbios1|meta|runningmachine|vmstate)$/;
 
 /** What the API shows in place of a password. Sending it back restores nothing. */
 const MASK = '**********';
 
-/** The options that a change touched; none when it was a snapshot's, or began or ended what waits for the next start. */
+/**
+ * The options that a change affected; none for changes of snapshots or of the pending section's
+ * header.
+ */
 export function changed(diff: string): Changed[] {
   if (/^[-+]\[/m.test(diff)) {
     return [];
@@ -35,8 +38,8 @@ export function changed(diff: string): Changed[] {
 }
 
 /**
- * What takes a change back, as options to set; undefined when it cannot be taken back, or was changed again since.
- * A new option is not taken away: in the part of what waits, it may stand before one that is in force.
+ * The options that undo a change; undefined if it cannot be undone or was changed again. A new
+ * option is not removed, because in the pending section it may override an active one.
  */
 export function inverse(changes: Changed[], now: Record<string, string | number>): Record<string, string> | undefined {
   const possible = changes.length > 0 && changes.every(({ key, before, after }) => before !== undefined && before !== MASK && !LASTING.test(key) && String(now[key] ?? '') === (after ?? ''));

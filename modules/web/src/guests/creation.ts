@@ -1,4 +1,4 @@
-// What a new guest is made of, as the API's parameters.
+// The API parameters of a new guest.
 import type { Storage } from './storages';
 
 export interface Wish {
@@ -8,16 +8,16 @@ export interface Wish {
   memoryGib: string;
   storage: Storage | undefined;
   diskGib: string;
-  /** Empty = no network card; one without a bridge would reach the host's own networks. */
+  /** Empty = no network device; one without a bridge would reach the host's own networks. */
   bridge: string;
   vlan: string;
-  /** Empty = its network boots it. */
+  /** Empty = network boot. */
   image: string;
   windows: boolean;
   start: boolean;
 }
 
-/** Storages of files, where only this format can take snapshots. */
+/** File storages, on which only this format supports snapshots. */
 const FILES = new Set(['dir', 'nfs', 'cifs', 'btrfs', 'cephfs']);
 
 const MIB_IN_GIB = 1024;
@@ -34,7 +34,7 @@ export function creation(wish: Wish): Record<string, string> {
     scsi0: `${wish.storage?.storage ?? ''}:${wish.diskGib}${format},discard=on`,
     ...(wish.bridge ? { net0: `virtio,bridge=${wish.bridge}${wish.vlan ? `,tag=${wish.vlan}` : ''}` } : {}),
     ...(wish.image ? { ide2: `${wish.image},media=cdrom` } : {}),
-    // A way in when its screen or network fails.
+    // Access for when the screen or network fails.
     serial0: 'socket',
     boot: wish.image ? 'order=scsi0;ide2' : wish.bridge ? 'order=scsi0;net0' : 'order=scsi0',
     ...(wish.start ? { start: '1' } : {}),

@@ -1,4 +1,4 @@
-// Guests and nodes as /cluster/resources tells them.
+// Guests and nodes from /cluster/resources.
 import type { Shape } from '../ui/shapes';
 import { t } from '../ui/words';
 
@@ -35,7 +35,7 @@ export interface Guest {
   node: string;
   status: string;
   template: number;
-  /** Share of its processors. */
+  /** Fraction of its CPUs. */
   cpu: number;
   maxcpu: number;
   mem: number;
@@ -49,7 +49,7 @@ export interface Guest {
 
 export type Resource = NodeRow | StorageRow | Guest | { id: string; type: 'pool' | 'sdn' | 'network' };
 
-/** By number. */
+/** By VMID. */
 export const guestsIn = (rows: Resource[] | undefined): Guest[] =>
   (rows ?? [])
     .filter((row): row is Guest => row.type === 'qemu' || row.type === 'lxc')
@@ -87,7 +87,7 @@ export function sign(guest: Pick<Guest, 'status' | 'template'>): Sign {
   }
 }
 
-/** What HA's states say beyond "running" and "stopped"; others need no word. */
+/** Labels for the HA states that add to "running" and "stopped". */
 const HA_WORDS: Record<string, () => string> = {
   error: () => t('needs a person'),
   fence: () => t('waits for proof that its node is off'),
@@ -112,7 +112,7 @@ export function haWord(guest: Guest): { text: string; tone: string } | null {
 
 export const tagsOf = (guest: Guest) => (guest.tags ?? '').split(/[;, ]+/).filter(Boolean);
 
-/** Every word has to be found somewhere. */
+/** Every search word must match some field. */
 export function find(guests: Guest[], wanted: string): Guest[] {
   const words = wanted.toLowerCase().split(/\s+/).filter(Boolean);
   return words.length === 0

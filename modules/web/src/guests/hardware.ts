@@ -1,4 +1,4 @@
-// A guest's configuration in the words of those who look for something in it.
+// A readable description of a guest's configuration.
 import { size } from '../ui/units';
 import { n, t } from '../ui/words';
 import { partsOf } from './property';
@@ -8,7 +8,7 @@ export type Config = Record<string, string | number>;
 export type Kind = 'processors' | 'memory' | 'disk' | 'cd' | 'card' | 'value';
 
 export interface Part {
-  /** The option, or the first of several that are told together. */
+  /** The option, or the first of several that are shown together. */
   key: string;
   kind: Kind;
   label: string;
@@ -18,12 +18,12 @@ export interface Part {
 const MIB = 1024 ** 2;
 const DRIVE = /^(?:ide|sata|scsi|virtio)\d+$/;
 
-/** They have places of their own on the guest's page. */
+/** These are shown elsewhere on the guest's page. */
 const ELSEWHERE = new Set(['name', 'description', 'tags', 'digest', 'lock', 'parent', 'snaptime', 'meta', 'vmgenid', 'smbios1']);
 const PROCESSORS = ['sockets', 'cores', 'cpu'];
 const MEMORY = ['memory', 'balloon'];
 
-/** "vmstore:100/vm-100-disk-0.qcow2" lies on vmstore. */
+/** "vmstore:100/vm-100-disk-0.qcow2" is stored on vmstore. */
 export const storageOf = (volume: string) => (volume.includes(':') ? volume.slice(0, volume.indexOf(':')) : '');
 
 const UNITS: Record<string, number> = { '': 1, K: 1024, M: MIB, G: 1024 ** 3, T: 1024 ** 4 };
@@ -51,7 +51,7 @@ function drive(key: string, value: string): Part {
 /** "1", or "enabled=1,fstrim_cloned_disks=1" */
 export const hasAgent = (config: Config) => partsOf(String(config.agent ?? '0'), 'enabled').get('enabled') === '1';
 
-/** A card's model is the part whose value is its address. */
+/** A network device's model is the key whose value is its MAC address. */
 export function cardOf(value: string) {
   const parts = partsOf(value, 'model');
   const [model] = [...parts].find(([name, text]) => name === 'model' || /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(text)) ?? ['virtio'];
@@ -78,7 +78,7 @@ const NAMES: Record<string, () => string> = {
   vga: () => t('Display'),
 };
 
-/** What is written shorter than people say it. */
+/** Full names of abbreviated values. */
 const VALUES: Record<string, string> = { l26: 'Linux', l24: 'Linux 2.4', win11: 'Windows 11', win10: 'Windows 10', win8: 'Windows 8', win7: 'Windows 7', ovmf: 'UEFI', seabios: 'BIOS' };
 
 /** Options that are on or off. */
@@ -96,7 +96,7 @@ function valueOf(key: string, text: string): string {
 
 export const labelOf = (key: string) => NAMES[key]?.() ?? key;
 
-/** Processors, memory, drives and cards first; the rest by name. */
+/** CPUs, memory, drives and network devices first; the rest by name. */
 export function partsIn(config: Config): Part[] {
   const texts = Object.fromEntries(Object.entries(config).map(([key, value]) => [key, String(value)]));
   const sockets = Number(config.sockets ?? 1);

@@ -1,4 +1,4 @@
-// Moving guests to another node, also by HA.
+// Guest migration, including through HA.
 import { call } from '../api/session.svelte';
 import { parse, type Task } from '../tasks/tasks';
 import { t } from '../ui/words';
@@ -8,12 +8,12 @@ import type { Way } from './ways';
 
 const LOOK_EVERY_MS = 1000;
 
-/** HA moves a guest in its next rounds, or has a reason not to. */
+/** HA migrates a guest within its next rounds, unless something prevents it. */
 const HA_PATIENCE_MS = 60_000;
 
 const pause = () => new Promise(resolve => setTimeout(resolve, LOOK_EVERY_MS));
 
-/** The task in which HA does what it was told to; undefined when the guest is there without one. */
+/** The task in which HA executes the request; undefined if the guest arrived without one. */
 async function ofHa(order: Task, target: string): Promise<string | undefined> {
   for (const began = Date.now(); Date.now() - began < HA_PATIENCE_MS; await pause()) {
     const tasks = await call<Task[]>('GET', '/cluster/tasks');
@@ -29,7 +29,7 @@ async function ofHa(order: Task, target: string): Promise<string | undefined> {
   throw new Error(t('HA has not moved it yet: its page says why.'));
 }
 
-/** Moves it and waits until it is there. @param follow is told each task that does it */
+/** Migrates the guest and waits for completion. @param follow is called with each task */
 export async function move(guest: Guest, target: string, { eject, copy }: Way, follow: (upid: string) => void) {
   const path = `/nodes/${guest.node}/qemu/${guest.vmid}`;
   if (eject.length) {

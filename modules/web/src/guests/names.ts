@@ -1,11 +1,11 @@
-// Names and numbers of new guests.
+// Names and VMIDs of new guests.
 import type { Flaw } from '../ui/Field.svelte';
 import { t } from '../ui/words';
 import type { Guest } from './guests';
 
 const FIRST_ID = 100;
 
-/** What the API takes as a name, and the nearest one to what was written. */
+/** Valid names, and the closest valid name to the input. */
 export function nameFlaw(name: string): Flaw | undefined {
   if (name === '') {
     return { text: t('A name is needed.') };
@@ -21,7 +21,7 @@ export function nameFlaw(name: string): Flaw | undefined {
   return { text: t('Letters, digits and hyphens only.'), instead: instead || undefined };
 }
 
-/** The lowest number that no guest has whom the user may see; the API knows of all. */
+/** The lowest VMID that no visible guest uses; only the API knows all guests. */
 export function freeId(guests: Guest[]): string {
   const taken = new Set(guests.map(guest => guest.vmid));
   let id = FIRST_ID;

@@ -1,4 +1,4 @@
-// Values of a configuration that consist of parts: "virtio=BC:24:11:2E:C5:01,bridge=vmbr0,tag=20".
+// Property strings: "virtio=BC:24:11:2E:C5:01,bridge=vmbr0,tag=20".
 
 export type Parts = Map<string, string>;
 

@@ -6,7 +6,7 @@ export interface Snapshot {
   snaptime?: number;
 }
 
-/** Each after the one that it was taken from, with how many came before it. */
+/** Each snapshot follows its parent, with its depth. */
 export function nested(snapshots: Snapshot[]): { snapshot: Snapshot; depth: number }[] {
   const names = new Set(snapshots.map(each => each.name));
   const below = (parent: string | undefined, depth: number): { snapshot: Snapshot; depth: number }[] =>

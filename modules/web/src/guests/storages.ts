@@ -1,4 +1,4 @@
-// Storages as a node tells of them, and what lies there.
+// A node's storages and their content.
 import { call, ownPermissions } from '../api/session.svelte';
 import type { Option } from '../ui/Field.svelte';
 import { size } from '../ui/units';
@@ -35,10 +35,10 @@ export async function targetsOn(node: string, content: string): Promise<Storage[
   return allocatable(permissions, usable(storages, content));
 }
 
-/** To choose from, each with the room it has. */
+/** Choices, each with its free space. */
 export const withRoom = (storages: Storage[]): Option[] => storages.map(each => ({ value: each.storage, label: t('{storage}, {size} free', { storage: each.storage, size: size(each.avail) }) }));
 
-/** Images of CDs on all storages that a node has; those of a storage that cannot be read are missing. */
+/** ISO images on all of a node's storages, except unreadable ones. */
 export async function imagesOn(node: string, storages: Storage[]): Promise<string[]> {
   const lists = await Promise.all(usable(storages, 'iso').map(({ storage }) => call<Volume[]>('GET', `/nodes/${node}/storage/${storage}/content`, { content: 'iso' }).catch(() => [])));
   return lists.flat().map(volume => volume.volid);

@@ -1,31 +1,31 @@
-// What is in the way of a guest that is to move, and what helps against it.
+// Obstacles to a migration, and their remedies.
 import type { Guest } from './guests';
 
-/** As the API tells them of one guest. */
+/** The API's preconditions for one guest. */
 export interface Conditions {
   running: number;
   not_allowed_nodes?: Record<string, { reasons?: string[] }>;
-  /** Drives whose volumes only its node has. */
+  /** Drives on local storage. */
   local_disks?: { drivename: string; cdrom: number }[];
 }
 
 export interface Prediction {
   memory: number;
-  /** Without seconds it changes its memory faster than it can be sent. */
+  /** Without seconds, the guest dirties memory faster than it can be sent. */
   times: { speed: string; seconds?: number }[];
 }
 
-/** How a guest gets to a node. */
+/** The migration plan for one guest and target. */
 export interface Way {
-  /** Drives whose CD is taken out first. */
+  /** Drives whose CD is ejected first. */
   eject: string[];
-  /** Drives whose content is sent too. */
+  /** Drives that are copied. */
   copy: string[];
-  /** What nothing helps against: it cannot go there. */
+  /** Obstacles without a remedy: the guest cannot migrate there. */
   obstacles: string[];
 }
 
-/** @param guest whether HA steers it: it moves only what all nodes have */
+/** @param guest whether HA manages it: HA migrates only guests on shared resources */
 export function way(conditions: Conditions, target: string, { hastate }: Pick<Guest, 'hastate'>): Way {
   const found: Way = { eject: [], copy: [], obstacles: [] };
   for (const reason of conditions.not_allowed_nodes?.[target]?.reasons ?? []) {

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The order in which guests start, and the probes that tell whether they serve.
+  // Start order and health probes.
   import { live } from '../api/live.svelte';
   import { open } from '../frame/dialogs.svelte';
   import type { Guest } from '../guests/guests';
@@ -18,7 +18,7 @@
     names: Map<string, string>;
     status: HaRow[];
     mayChange: boolean;
-    /** Does it, and says so when it is refused. */
+    /** Runs an action and shows its error. */
     remove: (refused: string, path: string) => void;
   }
 

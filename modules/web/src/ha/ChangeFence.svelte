@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A new fence device, or what is changed of one.
+  // Adds or edits a fence device.
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -7,7 +7,7 @@
   import { t } from '../ui/words';
   import type { FenceDevice } from './rules';
 
-  /** `nodes` are those that need one most, `all` those that there are. */
+  /** `nodes` are those that need one most, `all` are all nodes. */
   const { device, nodes, all, close }: { device?: FenceDevice; nodes: string[]; all: string[]; close: () => void } = $props();
 
   const AGENTS = ['fence_ipmilan', 'fence_idrac', 'fence_ilo4', 'fence_ilo5', 'fence_redfish', 'fence_apc', 'fence_apc_snmp', 'fence_eaton_snmp', 'fence_raritan'];

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The devices that switch nodes off, and whether they answer.
+  // Fence devices and their status.
   import { live, lookAgain } from '../api/live.svelte';
   import { call, current } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
@@ -14,7 +14,7 @@
   interface Properties {
     nodes: string[];
     mayTest: boolean;
-    /** Does it, and says so when it is refused. */
+    /** Runs an action and shows its error. */
     remove: (refused: string, path: string) => void;
   }
 
@@ -33,7 +33,7 @@
   const bare = $derived(nodes.filter(node => !devices.data?.some(device => device.nodes.some(place => place.split('/')[0] === node))));
   const isRoot = current()?.user === 'root@pam';
 
-  /** What the devices said when they were asked. */
+  /** The results of the device tests. */
   let told = $state.raw(new Map<string, Answer[] | Error | 'asked'>());
   const note = (device: string, answer: Answer[] | Error | 'asked') => (told = new Map(told).set(device, answer));
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Some of the guests that HA looks after, as it names them.
+  // Selects HA guests by their service ids.
   import type { Guest } from '../guests/guests';
   import { t } from '../ui/words';
 

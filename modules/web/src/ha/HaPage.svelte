@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What HA looks after, and the rules by which it chooses nodes.
+  // HA resources and rules.
   import { live, lookAgain, type Answer } from '../api/live.svelte';
   import { call, may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';

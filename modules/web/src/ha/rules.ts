@@ -1,4 +1,4 @@
-// HA's resources and rules as the API tells them, and in words.
+// HA resources and rules from the API, and their descriptions.
 import { list, t } from '../ui/words';
 
 export interface HaResource {
@@ -21,7 +21,7 @@ export interface HaRule {
   problem?: string;
 }
 
-/** As the API tells it: without its secrets. */
+/** As the API returns it, without secrets. */
 export interface FenceDevice {
   device: string;
   agent: string;
@@ -35,7 +35,7 @@ export interface FenceDevice {
   warnings?: string[];
 }
 
-/** HA's states in the reader's language; the rarer ones in its own words. */
+/** HA states, translated; rare ones keep their API names. */
 export function stateWord(state: string): string {
   switch (state) {
     case 'started':

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The loss of a node: what was seen of it, what HA did, and how long each part took.
+  // A node failure: evidence, HA's actions, and the duration of each phase.
   import { live, liveEach, type Answer } from '../api/live.svelte';
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
   import type { Reasons } from '../guests/Why.svelte';
@@ -28,7 +28,7 @@
   const started = $derived(loss ? restarts(loss, tasks.answers.flatMap(answer => answer.data ?? [])) : []);
   const missing = $derived(tasks.answers.find(answer => answer.data === undefined && answer.error)?.error);
 
-  // The master chooses for all guests at once: one of them can tell when.
+  // The master places all guests at once, so any one of them gives the time.
   const why = live<Reasons>(() => (started.length ? `/cluster/ha/quorate/why/vm:${started[0].vmid}` : ''), 60);
   const decided = $derived(why.data?.past.find(past => loss && past.time * 1000 >= loss.at - 1000 && past.text.startsWith(`recovered from ${id} `))?.time);
 
@@ -37,7 +37,7 @@
   const guests = $derived(guestsIn(resources.data));
   const seconds = (ms: number) => `${(ms / 1000).toFixed(1)}\u00a0s`;
 
-  /** As short as a column of them asks for. */
+  /** Short enough for a table column. */
   function since(ms: number): string {
     if (ms < 2 * MINUTE_MS) {
       return seconds(ms);

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Every loss of a node that the cluster remembers.
+  // All recorded node failures.
   import { live } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';

@@ -1,4 +1,4 @@
-// Losses of nodes, from the ledgers in which the cluster wrote its evidence.
+// Node failures, from the fencing ledgers.
 import { t } from '../ui/words';
 
 export interface Entry {
@@ -14,7 +14,7 @@ export interface Entry {
 export interface Ledger {
   node: string;
   member: number;
-  /** Of the loss that is not over; empty = none. */
+  /** Of the current failure; empty = none. */
   evidence: Entry[];
   proven?: { proof: string; since_loss_ms: number; by: string };
   history: Entry[][];
@@ -25,27 +25,30 @@ export interface Loss {
   /** When it left the membership, in ms since 1970. */
   at: number;
   entries: Entry[];
-  /** What proved it off, and how long after the loss; undefined = nothing did. */
+  /** The proof of fencing, and its time after the failure; undefined = none. */
   proof?: { kind: string; ms: number };
-  /** When it was a member again, in ms since 1970; undefined = it is not, or nobody wrote it down. */
+  /** When it rejoined, in ms since 1970; undefined = it has not, or that was not recorded. */
   returned?: number;
-  /** Whether it still is lost. */
+  /** Whether it is still offline. */
   away: boolean;
 }
 
-/** A daemon that was started again counts from there: its clock on the wall is nearer then. */
+/** A restarted daemon counts from its restart, so the wall clock is more accurate then. */
 const DOUBT_MS = 5000;
 
-/** How long after the loss something was seen. */
+/** The time of an observation after the failure. */
 export function after(entry: Entry, at: number): number {
   const wall = Math.max(0, entry.at_ms - at);
   return wall - entry.since_loss_ms > DOUBT_MS ? wall : entry.since_loss_ms;
 }
 
-/** Evidence that is enough, when no device failed after it: a device was read back as often as asked for, or one of the rest. */
+/**
+ * Sufficient evidence, unless a device failed afterwards: the required number of status checks, or
+ * another kind of proof.
+ */
 const proves = ({ kind, detail }: Entry) => (kind === 'read-back-off' ? /\b(\d+) of \1$/.test(detail) : kind === 'lease-expired' || kind === 'operator-confirmed');
 
-/** The ledger keeps the proof itself only until the node is back. */
+/** The ledger keeps the proof only until the node rejoins. */
 function proofIn(entries: Entry[], at: number): Loss['proof'] {
   const last = entries.findLast(entry => proves(entry) || entry.kind === 'fence-failed');
   return last && proves(last) ? { kind: last.kind, ms: after(last, at) } : undefined;
@@ -53,7 +56,7 @@ function proofIn(entries: Entry[], at: number): Loss['proof'] {
 
 const KINDS: Record<string, string> = { 'fence-agent': 'read-back-off', lease: 'lease-expired', operator: 'operator-confirmed' };
 
-/** All that the cluster remembers, the newest first. */
+/** All recorded failures, newest first. */
 export function losses(ledgers: Ledger[]): Loss[] {
   const one = (node: string, entries: Entry[], over: boolean, proven?: Ledger['proven']): Loss => {
     const at = entries.find(entry => entry.kind === 'membership-lost')?.at_ms ?? entries[0].at_ms;
@@ -66,7 +69,7 @@ export function losses(ledgers: Ledger[]): Loss[] {
     .sort((a, b) => b.at - a.at);
 }
 
-/** The address of the loss, or of the last one of that node before a time in seconds. */
+/** The URL of the failure, or of that node's last one before a time in seconds. */
 export const incident = (node: string, seconds: number) => `#/incident/${node}?at=${Math.ceil(seconds)}`;
 
 /** Half a sentence: "proven off by …" */

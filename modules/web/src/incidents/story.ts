@@ -1,15 +1,15 @@
-// What happened after the loss of a node, with the time that each part took.
+// The events after a node failure, with the duration of each phase.
 import type { Task } from '../tasks/tasks';
 import type { Shape } from '../ui/shapes';
 import { grouped } from '../ui/grouped';
 import { list, n, t } from '../ui/words';
 import { after, proofWord, type Loss } from './losses';
 
-/** A guest that was started elsewhere, or that was tried to. */
+/** A guest whose failover succeeded or was attempted. */
 export interface Restart {
   vmid: string;
   node: string;
-  /** After the loss; undefined = it did not start. */
+  /** Time after the failure; undefined = it did not start. */
   ms?: number;
   task: Task;
 }
@@ -43,20 +43,23 @@ const HALF_MS = 500;
 const TOKEN_MS = 3000;
 const COEFFICIENT_MS = 650;
 
-/** A token and the consensus of those who are left. */
+/** The token timeout plus the consensus timeout. */
 const TOKENS_UNTIL_LOST = 2.2;
 
-/** How long a node is silent before Corosync calls it lost. */
+/** How long Corosync takes to detect a node failure. */
 export const silenceMs = ({ token = TOKEN_MS, token_coefficient: coefficient = COEFFICIENT_MS }: Totem, nodes: number) =>
   (Number(token) + Math.max(0, nodes - 2) * Number(coefficient)) * TOKENS_UNTIL_LOST;
 
-/** When tasks can belong to it, in seconds since 1970; undefined = nothing was started. */
+/** The time range of related tasks, in seconds since 1970; undefined = nothing was started. */
 export function span({ at, proof, returned }: Loss): { since: number; until: number } | undefined {
   const proven = proof && at + proof.ms;
   return proven ? { since: Math.floor(proven / 1000), until: Math.ceil(Math.min(returned ?? Infinity, proven + WINDOW_MS) / 1000) } : undefined;
 }
 
-/** What HA started on other nodes, each guest once: when it ran, or else the last attempt. */
+/**
+ * The guests that HA started on other nodes, each with its successful start or else its last
+ * attempt.
+ */
 export function restarts(loss: Loss, tasks: Task[]): Restart[] {
   const its = span(loss);
   const starts = tasks.filter(task => its && task.type === 'qmstart' && task.user === 'root@pam' && task.node !== loss.node && task.starttime >= its.since && task.starttime <= its.until);
@@ -72,7 +75,10 @@ export function restarts(loss: Loss, tasks: Task[]): Restart[] {
 
 const lastMs = (started: Restart[]) => Math.max(...started.map(each => each.ms ?? 0));
 
-/** Where the seconds went. @param decided when HA chose the guests' new nodes, in seconds since 1970 */
+/**
+ * The phases of the failover. @param decided when HA chose the guests' new nodes, in seconds since
+ * 1970
+ */
 export function phases(loss: Loss, started: Restart[], silence: number, decided?: number): Phase[] {
   const { proof, at } = loss;
   const told: Phase[] = [{ ms: silence, what: t('to notice'), detail: t('about; so long Corosync waits for a silent node') }];
@@ -121,7 +127,7 @@ function seen(loss: Loss): Happening[] {
   });
 }
 
-/** Moment by moment. */
+/** The timeline. */
 export function timeline(loss: Loss, started: Restart[]): Happening[] {
   const told = seen(loss);
   if (loss.proof) {
@@ -135,7 +141,7 @@ export function timeline(loss: Loss, started: Restart[]): Happening[] {
   return told.sort((a, b) => a.ms - b.ms);
 }
 
-/** All of it in one sentence. */
+/** A one-sentence summary. */
 export function summary(loss: Loss, started: Restart[], silence: number): string {
   const { node } = loss;
   const running = started.filter(each => each.ms !== undefined);

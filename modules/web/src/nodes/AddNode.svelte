@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What a new node needs to know, ready to be copied.
+  // The join information, ready to copy.
   import { call } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import { duration } from '../ui/units';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Prepares a change of a node's network: nothing happens before it is applied.
+  // Stages a change of a node's network; it has no effect until it is applied.
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A node's services, disks and network, and its log when somebody asks for it.
+  // A node's services, disks and network, and its log on request.
   import { live } from '../api/live.svelte';
   import { call, may } from '../api/session.svelte';
   import Awaited from '../ui/Awaited.svelte';
@@ -42,7 +42,7 @@
 
   const restart = (service: string) => attempt(t('Could not restart {name}', { name: service }), () => call('POST', `/nodes/${node}/services/${service}/restart`));
 
-  /** Follows what is written. */
+  /** Follows new log lines. */
   const toEnd = (box: HTMLElement) => {
     box.scrollTop = log.data ? box.scrollHeight : 0;
   };

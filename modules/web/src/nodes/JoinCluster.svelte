@@ -11,7 +11,7 @@
 
   const { close }: { close: () => void } = $props();
 
-  /** Nobody answered, or the ticket is none of the cluster's. */
+  /** There was no response, or the ticket is not valid in the cluster. */
   const CHANGED = [0, 401];
 
   let information = $state('');
@@ -21,8 +21,8 @@
   const read = $derived(joinParameters(information));
   let joins = false;
 
-  // Certificate and tickets are the cluster's from now on: the page begins anew, before anybody types a password into it.
-  // While components go they see the state that was before.
+  // The node now uses the cluster's certificate and tickets, so the page reloads before a password
+  // can be entered. Components that are being destroyed see the previous state.
   onDestroy(() => queueMicrotask(() => joins && !current() && location.reload()));
 
   async function join() {

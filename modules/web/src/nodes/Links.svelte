@@ -1,12 +1,12 @@
 <script lang="ts">
-  // This node's addresses on the networks where the cluster's nodes talk to each other.
+  // This node's addresses on the Corosync links.
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
 
   interface Properties {
     /** By the API's parameters; empty = none given. */
     links: Record<string, string>;
-    /** What is taken without any. */
+    /** The default. */
     otherwise: string;
   }
 

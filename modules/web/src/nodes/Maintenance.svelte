@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Says which guests go, and which have to be seen to by hand.
+  // Lists the guests that will migrate, and those that need manual action.
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import type { Guest } from '../guests/guests';

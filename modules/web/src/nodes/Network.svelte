@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A node's interfaces, and what is prepared to change of them.
+  // A node's interfaces and their pending changes.
   import { live, lookAgain } from '../api/live.svelte';
   import { call, callWhole, may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
@@ -19,7 +19,7 @@
   let waiting = $state('');
   let busy = $state(false);
 
-  // What is prepared comes beside the rows. An older answer may come after a newer one.
+  // Pending changes are returned beside the rows. Responses can arrive out of order.
   $effect(() => {
     if (!network.at) {
       return;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // One node: how busy it is, what runs there, and how to empty it for maintenance.
+  // One node: usage, guests and maintenance mode.
   import { live, lookAgain, type Answer } from '../api/live.svelte';
   import { call, may } from '../api/session.svelte';
   import Charts from '../charts/Charts.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Reboots a node or shuts it down, and says what becomes of its guests.
+  // Reboots or shuts down a node, and shows what happens to its guests.
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import type { Guest } from '../guests/guests';

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The third vote of two nodes. Without ssh it takes two commands on the witness, whose output comes back here.
+  // QDevice setup for two nodes. Without SSH, the user runs two commands on the QDevice host and
+  // pastes their output here.
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -9,7 +10,7 @@
   const { close }: { close: () => void } = $props();
 
   interface Step {
-    /** A command for the witness. */
+    /** A command for the QDevice host. */
     paste?: string;
     /** What the command prints comes back as this parameter. */
     answer?: string;

@@ -32,7 +32,7 @@ export const has = (type: string, setting: keyof Interface) => COMMON.includes(s
 
 export type Wish = Partial<Record<keyof Interface, string>>;
 
-/** What the API takes: settings that are filled in, and the names of those that were emptied. */
+/** The API parameters: the filled-in settings, and the names of those that were cleared. */
 export function changed(type: string, wish: Wish, before: Interface | undefined): Record<string, string> {
   const settings = [...COMMON, ...(OWN[type] ?? [])];
   const given = settings.filter(key => (wish[key] ?? '').trim());

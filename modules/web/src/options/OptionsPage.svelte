@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What holds for the whole cluster; each value leads to its change.
+  // Datacenter options; each value opens its editor.
   import { live } from '../api/live.svelte';
   import { may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';

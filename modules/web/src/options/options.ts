@@ -1,8 +1,8 @@
-// The cluster's options that administrators change, as sentences with what they can be.
+// The editable datacenter options, with their descriptions and allowed values.
 import type { Option } from '../ui/Field.svelte';
 import { t } from '../ui/words';
 
-/** As the API tells them: an option of several parts is an object. */
+/** As the API returns them: an option with several parts is an object. */
 export type Options = Record<string, string | number | Record<string, string>>;
 
 export interface Setting {

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // How HA's parts are, and what the cluster stands on.
+  // The status of the HA components and the cluster's infrastructure.
   import type { Answer } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The nodes, and what the loss of each would mean.
+  // The nodes, and the effect of each one's failure.
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
   import Icon from '../ui/Icon.svelte';
   import Meter from '../ui/Meter.svelte';

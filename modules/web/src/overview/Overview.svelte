@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The first page: is it well, what needs attention, how are the nodes.
+  // The overview: health, warnings and nodes.
   import { live, liveEach, lookAgain, type Answer } from '../api/live.svelte';
   import { current } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
@@ -41,7 +41,7 @@
   const there = $derived(onlineIn(resources.data).map(node => node.node));
   const certificates = liveEach<Certificate[]>(() => there.map(node => `/nodes/${node}/certificates/info`), 3600);
 
-  // Since when the same nodes are online: what was foreseen before is worth nothing now.
+  // When the set of online nodes last changed; older forecasts are invalid.
   let since = $state(0);
   let members = '';
   const online = $derived((status.data ?? []).filter(row => row.online).map(row => row.name).join());
@@ -83,7 +83,7 @@
   );
   const troubles = $derived([...attention(known), ...infrastructure.notices]);
   const found = $derived(status.data && verdict(known, troubles.length));
-  // All at once, so that nothing moves when the next answer comes.
+  // Rendered together, so that the layout does not shift when a response arrives.
   const ready = $derived([status, ha, notices].every(answer => answer.data !== undefined || answer.error));
   const last = $derived(losses(ledgers.data ?? [])[0]);
   const age = $derived(now - status.at);

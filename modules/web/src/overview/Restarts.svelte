@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What runs again after a loss, each guest's way back as a strip of time.
+  // The guests that fail over, each with a timeline.
   import Section from '../ui/Section.svelte';
   import { list, t, told } from '../ui/words';
   import type { Forecast } from './forecast';
@@ -7,7 +7,7 @@
 
   interface Properties {
     forecast: Forecast;
-    /** Of guests, by what HA calls them. */
+    /** Guest names by service id. */
     names: Map<string, string>;
   }
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // One arc for each node; who is missing is thin and red.
+  // One arc per node; that of an offline node is thin and red.
   import { t } from '../ui/words';
 
   const { online }: { online: boolean[] } = $props();

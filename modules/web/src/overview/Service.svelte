@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What HA looks after, by its name, with the way to its page.
+  // An HA service's name, linked to its page.
   const { row }: { row: { sid: string; name?: string } } = $props();
   const id = $derived(row.sid.replace(/^\w+:/, ''));
 </script>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Which guests run again where, and when, if chosen nodes fail now.
+  // The failover forecast for the selected nodes.
   import { live, type Answer } from '../api/live.svelte';
   import { refine } from '../frame/place.svelte';
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
@@ -15,7 +15,7 @@
 
   const nodes = $derived(nodesIn(resources.data).map(row => row.node));
   const sites = live<{ site?: string; nodes?: string }[]>(() => '/cluster/ha/quorate/sites', 60);
-  /** Whole sites, by their nodes that are there. */
+  /** Whole sites, by their online nodes. */
   const places = $derived((sites.data ?? []).flatMap(({ site, nodes: own }) => (site && own ? [{ site, own: own.split(',').filter(node => nodes.includes(node)) }] : [])));
   const lose = $derived((query.get('lose') ?? '').split(',').filter(node => nodes.includes(node)));
   const answer = live<Forecast[]>(() => (lose.length ? `/cluster/ha/quorate/forecast?lose=${lose.join(',')}` : ''), 10);

@@ -1,4 +1,4 @@
-// How HA's parts are, a line for each; nodes that say the same share one.
+// The status of the HA components, one line each; nodes with the same status share a line.
 import { t } from '../ui/words';
 import type { HaRow } from './health';
 
@@ -13,7 +13,7 @@ const CHECKS: [type: string, name: (node: string) => string][] = [
 /** "node1 (active, Fri Dec 18 10:42:07 2026)" */
 function how(row: HaRow): string {
   if (row.type === 'watchdog') {
-    // What it is armed by; the seconds that are left change all the time.
+    // Why it is armed; the remaining seconds change constantly.
     return /^\S+ \(((?:armed|standby)[^,;]*)/.exec(row.status)?.[1] ?? row.status;
   }
   const own = row.status.startsWith(`${row.node} (`) ? row.status.slice(row.node.length + 2, -1) : row.status;

@@ -1,4 +1,4 @@
-// What the loss of nodes would mean, as the HA manager itself would decide.
+// The HA manager's forecast for node failures.
 import { n, t } from '../ui/words';
 
 export interface Restart {

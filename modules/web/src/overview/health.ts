@@ -1,4 +1,4 @@
-// Is the cluster well? From what the API tells: one sentence, and what needs attention.
+// The cluster's health: a one-sentence summary, and the problems that need attention.
 import { moment } from '../ui/units';
 import { capital, list, n, t } from '../ui/words';
 
@@ -8,7 +8,7 @@ export interface StatusRow {
   name: string;
   quorate?: number;
   online?: number;
-  /** Whether it is the node that answers. */
+  /** Whether it is the responding node. */
   local?: number;
   /** Only while the node's database is short of disk space. */
   'space-level'?: 'low' | 'reserve' | 'critical';
@@ -27,12 +27,12 @@ export interface HaRow {
   healthy?: number;
   warning?: string;
   'armed-state'?: string;
-  /** Seconds since 1970; absent = when somebody says so. */
+  /** Seconds since 1970; absent = until an operator ends it. */
   'armed-again'?: number;
 }
 
 export interface Capacity {
-  /** How many nodes may be lost with every guest running again. */
+  /** The number of node failures that the cluster tolerates. */
   absorbs: number;
   kept?: number;
   text: string;
@@ -44,15 +44,15 @@ export interface ConfigNotice {
   reason: string;
 }
 
-/** Each undefined while it is awaited, or when the user may not see it. */
+/** Each is undefined while it loads, or if the user may not see it. */
 export interface Known {
   status?: StatusRow[];
   ha?: HaRow[];
   capacity?: Capacity;
   notices?: ConfigNotice[];
-  /** Two nodes of which neither may fail, for want of a third vote. */
+  /** Two nodes without a third vote, so neither may fail. */
   needsWitness?: boolean;
-  /** Guests' names by their numbers. */
+  /** Guest names by VMID. */
   names?: Map<string, string>;
   /** How many guests run without HA. */
   unprotected?: number;
@@ -63,7 +63,7 @@ export interface Notice {
   text: string;
   bad?: boolean;
   href?: string;
-  /** What the console can do about it. */
+  /** The remedy that the console offers. */
   remedy?: 'witness';
 }
 
@@ -123,7 +123,7 @@ const proof = (status: string) =>
     ? t('It is not proven off; HA guests that are to run elsewhere wait for that.')
     : t('It is {proof}, so its HA guests may run elsewhere.', { proof: /; ([^;]*)\)$/.exec(status)?.[1] ?? t('off') });
 
-/** Empty when nobody planned it. */
+/** Empty if it was unplanned. */
 const armedAgain = (row: HaRow) => (row['armed-again'] ? t('Lost guests are not restarted. It is armed again by itself: {time}.', { time: moment(row['armed-again']) }) : undefined);
 
 function haNotice(row: HaRow, known: Known): Notice[] {
@@ -141,7 +141,7 @@ function haNotice(row: HaRow, known: Known): Notice[] {
         ? [{ title: t('HA cannot run {guest} now', { guest }), text: t('Its state is {state}; its page says why, and what comes next.', { state: row.state }), bad: row.state === 'error', href: `#/guest/${id}` }]
         : [];
     case 'down':
-      // The rows of the service and of the ledger tell of a lost node.
+      // The rows of the service and of the ledger already report a failed node.
       return row.state === 'recovery' || row.state === 'unknown' ? [] : [{ title: t('HA cannot run {guest} now', { guest }), text: `${row.status}.`, bad: row.state !== 'starting', href: `#/guest/${id}` }];
     case 'fence-device':
       return [
@@ -166,7 +166,7 @@ function haNotice(row: HaRow, known: Known): Notice[] {
   }
 }
 
-/** The page that changes what a file holds. */
+/** The page that edits a file's settings. */
 const PLACES: [file: RegExp, href: string][] = [
   [/^ha\//, '#/ha'],
   [/^storage\.cfg$/, '#/storage'],

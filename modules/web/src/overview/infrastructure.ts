@@ -1,4 +1,4 @@
-// What the cluster stands on: links, witness, clocks, certificates and storages, each in a few words, and what is wrong.
+// The status and problems of links, QDevice, clocks, certificates and storages.
 import type { StorageRow } from '../guests/guests';
 import { share } from '../storage/storages';
 import { duration, moment, percent } from '../ui/units';
@@ -11,11 +11,11 @@ export interface Link {
   node: string;
   address: string;
   connected: number;
-  /** Of a message there and back, to the farthest node. */
+  /** The round-trip time to the most distant node. */
   'latency-ms'?: number;
 }
 
-/** How one node finds the others' clocks. */
+/** The other nodes' clock offsets, as one node measures them. */
 export interface Clocks {
   others: { node: string; 'ahead-ms': number }[];
   findings: { node: string; level: string; text: string }[];
@@ -27,7 +27,7 @@ export interface Certificate {
   notafter?: number;
 }
 
-/** Each undefined while it is awaited, or when nobody can tell. */
+/** Each is undefined while it loads, or if it is unknown. */
 export interface Infrastructure {
   links?: Link[];
   /** As corosync-qdevice-tool names it. */
@@ -48,10 +48,10 @@ export interface Fact {
 
 const DAY = 86400;
 
-/** Certificates are renewed by themselves long before. */
+/** Certificates are renewed automatically well before this. */
 const SOON = 14 * DAY;
 
-/** Above this a storage needs a look. */
+/** A storage above this usage needs attention. */
 const FULL = 0.9;
 
 function links(all: Link[], notices: Notice[]): Fact {

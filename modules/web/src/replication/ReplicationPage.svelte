@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Which guests have copies on other nodes, and how old these are.
+  // Replicated guests and the age of their replicas.
   import { live, liveEach, lookAgain, type Answer } from '../api/live.svelte';
   import { call, may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';

@@ -1,4 +1,4 @@
-// Replication jobs: what the cluster has planned, and how the source's node is doing with it.
+// Replication jobs: their configuration, and their status on the source node.
 
 export interface Job {
   /** GUEST-NUMBER */

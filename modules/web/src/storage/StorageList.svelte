@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Where guests' disks, images and backups lie, and how full it is there.
+  // The storages and their usage.
   import type { Answer } from '../api/live.svelte';
   import { may } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';

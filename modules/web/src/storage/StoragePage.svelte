@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What lies on one storage; images come there by upload or from the web.
+  // The content of one storage, with image upload and download.
   import { live, lookAgain, type Answer } from '../api/live.svelte';
   import { call, may } from '../api/session.svelte';
   import Restore from '../backup/Restore.svelte';

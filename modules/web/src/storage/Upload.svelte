@@ -12,7 +12,7 @@
   let files = $state<FileList>();
   let sent = $state(0);
 
-  /** By XMLHttpRequest, which tells how far it is. */
+  /** Uses XMLHttpRequest, which reports progress. */
   const send = (file: File) =>
     new Promise<void>((resolve, reject) => {
       const form = new FormData();

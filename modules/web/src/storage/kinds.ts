@@ -1,4 +1,4 @@
-// The types of storages with what each needs to be defined.
+// The storage types and their required options.
 import { t } from '../ui/words';
 
 interface Property {
@@ -12,7 +12,7 @@ export interface Kind {
   type: string;
   label: string;
   properties: Property[];
-  /** What it can hold. */
+  /** The supported content types. */
   content: string[];
 }
 
@@ -29,6 +29,6 @@ export const kinds = (): Kind[] => [
   { type: 'iscsi', label: 'iSCSI', properties: [{ key: 'portal', label: t('Server'), placeholder: '10.0.0.9' }, { key: 'target', label: t('Target'), placeholder: 'iqn.2026-01.example:store' }], content: ['images'] },
 ];
 
-/** What can lie on a storage, in words. */
+/** The labels of content types. */
 export const contentName = (content: string): string =>
   ({ images: t('disks'), iso: t('ISO images'), backup: t('backups'), vztmpl: t('container templates'), snippets: t('snippets'), rootdir: t('containers'), import: t('imports') })[content] ?? content;

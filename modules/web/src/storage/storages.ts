@@ -1,4 +1,4 @@
-// Storages of the whole cluster, from what each node tells of its own.
+// The cluster's storages, merged from each node's report.
 import { storagesIn, type Resource, type StorageRow } from '../guests/guests';
 import { grouped } from '../ui/grouped';
 
@@ -9,7 +9,7 @@ export interface Place {
   content: string[];
   /** Each node's view; a shared storage looks the same from all. */
   rows: StorageRow[];
-  /** The fullest one, for there it ends first. */
+  /** The fullest view, which runs out of space first. */
   fullest: StorageRow;
 }
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What the nodes' daemons told all of them, newest first.
+  // The cluster log, newest first.
   import { live } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Section from '../ui/Section.svelte';
@@ -11,7 +11,7 @@
   interface Entry {
     uid: number;
     time: number;
-    /** As syslog counts: 3 is an error, 4 a warning. */
+    /** Syslog priority: 3 is an error, 4 a warning. */
     pri: number;
     node: string;
     tag: string;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What is done to a guest now: how far it is, in its log's last words.
+  // A guest's running task, with the progress from its last log line.
   import { onDestroy } from 'svelte';
   import { call } from '../api/session.svelte';
   import { attempt } from '../frame/messages.svelte';
@@ -27,7 +27,7 @@
       last = lines.findLast(line => line.t)?.t ?? last;
       again = more;
     } catch {
-      // What it says stays until its node answers again.
+      // The last line stays until the node responds again.
     }
     if (!left) {
       timer = window.setTimeout(read, again ? 0 : LOOK_EVERY_MS);

@@ -14,10 +14,10 @@
 
   const LOOK_EVERY_MS = 1000;
 
-  /** More would make the page slow; the whole log is on its node. */
+  /** More lines would slow the page down; the whole log is on its node. */
   const LINES_SHOWN = 5000;
 
-  /** The log follows what is written while its end is so near. */
+  /** The view follows new lines while it is scrolled this close to the end. */
   const NEAR_PX = 200;
 
   interface State {
@@ -42,7 +42,7 @@
   async function read() {
     let again = true;
     try {
-      // The state first: what was written before the end is then surely in the log.
+      // The status is read first, so that the log of a finished task is complete.
       const now = await call<State>('GET', `${pathOf(upid)}/status`);
       const { lines: fresh, more } = await written.next();
       if (fresh.length > 0) {

@@ -1,4 +1,4 @@
-// A task's log, read on from where the last look ended.
+// Reads a task's log incrementally.
 import { call } from '../api/session.svelte';
 import { pathOf } from './tasks';
 
@@ -10,7 +10,7 @@ export interface Line {
 
 const LINES_AT_ONCE = 1000;
 
-/** What an empty log is told to hold. */
+/** The API's placeholder for an empty log. */
 const NOTHING = 'no content';
 
 export class TaskLog {
@@ -19,7 +19,7 @@ export class TaskLog {
 
   constructor(private readonly upid: string) {}
 
-  /** What was written since the last time; `more` = there is more already. */
+  /** The lines since the last read; `more` = further lines are available. */
   async next(): Promise<{ lines: Line[]; more: boolean }> {
     const told = await call<Line[]>('GET', `${pathOf(this.upid)}/log`, { start: String(this.last), limit: String(LINES_AT_ONCE) });
     const lines = told.filter(line => line.n > this.last && !(this.last === 0 && told.length === 1 && line.t === NOTHING));

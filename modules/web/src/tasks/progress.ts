@@ -1,10 +1,12 @@
-// How far a task is, from a line of its log.
+// A task's progress, from a line of its log.
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 
 const bytes = (figure: string, unit: string) => Number(figure) * 1024 ** UNITS.indexOf(unit);
 
-/** "transferred 5.1 GiB of 8.0 GiB" or "62%", as a share; undefined when the line tells none. */
+/**
+ * "transferred 5.1 GiB of 8.0 GiB" or "62%", as a fraction; undefined if the line has no progress.
+ */
 export function progress(line: string): number | undefined {
   const sizes = /([\d.]+) ([KMGT]?i?B) of ([\d.]+) ([KMGT]?i?B)/.exec(line);
   if (sizes) {

@@ -1,4 +1,4 @@
-// Tasks in words.
+// Task descriptions.
 import type { Guest } from '../guests/guests';
 import type { Sign } from '../guests/guests';
 import { t } from '../ui/words';
@@ -79,7 +79,7 @@ export function outcome(task: Pick<Task, 'endtime' | 'status'>): Sign {
   return task.status?.startsWith('WARNINGS') ? { shape: 'warn', tone: 'warn', word: t('done, with warnings') } : { shape: 'warn', tone: 'bad', word: t('failed') };
 }
 
-/** What came of it: a failure in the task's own words. */
+/** The result; for a failure, the task's error. */
 export const result = (task: Pick<Task, 'endtime' | 'status'>) => (outcome(task).tone === 'bad' ? (task.status ?? '') : outcome(task).word);
 
 /** UPID:NODE:PID:PSTART:STARTTIME:TYPE:ID:USER: */
@@ -88,7 +88,7 @@ export function parse(upid: string): Task {
   return { upid, node, type, id, user, starttime: parseInt(start, 16) };
 }
 
-/** Where the API tells of it. */
+/** The task's API path. */
 export const pathOf = (upid: string) => `/nodes/${parse(upid).node}/tasks/${encodeURIComponent(upid)}`;
 
 /** A guest's tasks of its node, and the recent ones of the nodes where it was before; newest first. */

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What stands where an answer is awaited, or where it failed; nothing once there is one.
+  // Shows a loading indicator or an error until there is a response.
   import type { Answer } from '../api/live.svelte';
   import Icon from './Icon.svelte';
   import { capital, t } from './words';

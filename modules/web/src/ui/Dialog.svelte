@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A decision: what it is about, the fields it needs, and the verb on its button.
+  // A dialog with a title, fields and an action button.
   import { onMount, type Snippet } from 'svelte';
   import { ApiError } from '../api/request';
   import { Form, provideForm } from './form.svelte';
@@ -8,13 +8,16 @@
 
   interface Properties {
     title: string;
-    /** The verb on the main button; without one there is nothing to decide. */
+    /** The label of the main button; without one the dialog only informs. */
     action?: string;
     danger?: boolean;
     wide?: boolean;
-    /** What it does goes on when it is closed. */
+    /** The action continues when the dialog is closed. */
     lasting?: boolean;
-    /** What the button does. The dialog stays open, with the reason, when this fails, and when it answers false: more is to be asked. */
+    /**
+     * The button's action. The dialog stays open if it fails, showing the error, or if it returns
+     * false to ask for more input.
+     */
     run?: () => Promise<unknown>;
     close: () => void;
     children: Snippet;
@@ -37,7 +40,7 @@
     element.querySelector<HTMLElement>('.body :is(input, select, textarea):enabled, .is-main:not(.is-danger)')?.focus();
   });
 
-  /** Whether it is still there: what it began may end later than the page. */
+  /** Whether the dialog is still mounted: its action may outlast the page. */
   const isOpen = () => Boolean(element as HTMLDialogElement | null);
 
   async function submit(event: SubmitEvent) {

@@ -4,7 +4,7 @@
     label: string;
   }
 
-  /** What is wrong with a value, and the right one where it is known. */
+  /** A validation error, with the corrected value if it is known. */
   export interface Flaw {
     text: string;
     instead?: string;
@@ -12,7 +12,7 @@
 </script>
 
 <script lang="ts">
-  // One value of a form. What is wrong with it stands below it, after it was left or sent.
+  // A form field. Its error is shown below it after it loses focus or is submitted.
   import { currentForm } from './form.svelte';
   import Icon from './Icon.svelte';
   import { t } from './words';
@@ -30,7 +30,7 @@
     max?: number;
     /** To choose from; the value is one of them. */
     options?: Option[];
-    /** What others have written here; the value may be another. */
+    /** Suggestions; other values are allowed. */
     known?: string[];
     placeholder?: string;
     check?: (value: string) => Flaw | undefined;

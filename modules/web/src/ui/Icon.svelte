@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A sign; with a word it means something, without it only decorates.
+  // An icon; without a label it is decorative.
   import { SHAPES, type Shape } from './shapes';
 
   const { shape, tone = '', word }: { shape: Shape; tone?: string; word?: string } = $props();

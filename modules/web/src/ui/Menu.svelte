@@ -1,12 +1,12 @@
 <script lang="ts">
-  // A button with choices below it. Browsers close it on Escape and on a click beside it.
+  // A button with a menu. Browsers close it on Escape and on a click outside.
   import type { Choice } from './choice';
   import Icon from './Icon.svelte';
   import Popup from './Popup.svelte';
 
   interface Properties {
     label: string;
-    /** Whose menu it is, for those who do not see where it stands. */
+    /** The accessible name of the menu. */
     about?: string;
     /** Looks like a link. */
     quiet?: boolean;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A share with its number.
+  // A fraction with its number.
   const { share, text }: { share: number; text: string } = $props();
 </script>
 

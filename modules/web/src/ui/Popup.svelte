@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The choices of a menu, beside what they belong to.
+  // A menu's choices, next to their anchor.
   import { tick } from 'svelte';
   import type { Choice } from './choice';
 
@@ -7,7 +7,7 @@
     id: string;
     choices: Choice[];
     open: boolean;
-    /** What it stands below. */
+    /** The anchor. */
     place: () => DOMRect;
   }
 
@@ -17,7 +17,7 @@
 
   let menu: HTMLElement;
 
-  /** Below its place, or above where there is no room. */
+  /** Below the anchor, or above it if there is not enough space. */
   function settle() {
     const at = place();
     const below = at.bottom + 4 + menu.offsetHeight < innerHeight;

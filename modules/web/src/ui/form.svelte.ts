@@ -1,22 +1,22 @@
-// A form's refusals, each at its field.
+// A form's errors, by field.
 import { createContext } from 'svelte';
 
 export class Form {
-  /** What the API refused, by parameter. */
+  /** The API's errors, by parameter. */
   errors = $state.raw<Record<string, string>>({});
   private readonly names = new Set<string>();
 
-  /** A field says that it shows the errors of these parameters. */
+  /** Registers a field as showing the errors of these parameters. */
   claim(names: string[]) {
     names.forEach(name => this.names.add(name));
   }
 
-  /** What no field shows. */
+  /** Errors that no field shows. */
   get others(): string[] {
     return Object.entries(this.errors).filter(([name]) => !this.names.has(name)).map(([name, why]) => `${name}: ${why}`);
   }
 
-  /** A field was changed: what was wrong with it is worth nothing now. */
+  /** Clears a field's error when it changes. */
   forget(name: string) {
     if (this.errors[name]) {
       this.errors = Object.fromEntries(Object.entries(this.errors).filter(([each]) => each !== name));

@@ -1,4 +1,4 @@
-/** The values by what `key` says of each, in their order. */
+/** Groups the values by `key`, keeping their order. */
 export function grouped<T>(values: T[], key: (value: T) => string): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const value of values) {

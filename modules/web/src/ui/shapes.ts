@@ -1,4 +1,4 @@
-/** Outlines on a field of 16 by 16. */
+/** Outlines on a 16 by 16 grid. */
 export const SHAPES = {
   ok: 'M8 1.75a6.25 6.25 0 1 0 0 12.5 6.25 6.25 0 0 0 0-12.5M5.2 8.2l2 2 3.6-4.2',
   warn: 'M8 2 1.8 13.2h12.4zM8 6.3v3.2M8 11.4h.01',

@@ -1,4 +1,4 @@
-// Figures for people.
+// Number formatting.
 import { language, n, t } from './words';
 
 const NBSP = '\u00a0';
@@ -10,7 +10,7 @@ const DAY = 24 * HOUR;
 /** Two or three digits. */
 const short = (value: number) => (value < 10 && value % 1 ? value.toFixed(1) : String(Math.round(value)));
 
-/** The power of 1024 that so many bytes are told in. */
+/** The power of 1024 in which this many bytes are shown. */
 const power = (bytes: number) => Math.min(BYTES.length - 1, Math.max(0, Math.floor(Math.log2(Math.max(1, bytes)) / 10)));
 
 /** "1.5 GiB" */

@@ -5,10 +5,12 @@ export type Dictionary = Record<string, string>;
 let dictionary: Dictionary = {};
 let locale = 'en-GB';
 
-/** What the API says, each as the expression that finds it and the same in the browser's language. */
+/** Patterns of the API's messages, each with its translation. */
 let known: [RegExp, string][] = [];
 
-/** Before anything is shown. @param api the API's own sentences, `{name}` for what differs */
+/**
+ * Call before anything is shown. @param api the API's messages, with `{name}` for variable parts
+ */
 export function speak(language: string, words: Dictionary, api: Dictionary = {}) {
   locale = language;
   dictionary = words;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What a system made from a cloud's image learns at its start: its user, keys and network.
+  // The cloud-init user, SSH keys and network.
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
@@ -14,7 +14,7 @@
 
   const text = (key: string) => String(config[key] ?? '');
 
-  /** Its keys are kept with %20 and the like. */
+  /** The keys are stored URL-encoded. */
   function plain(keys: string) {
     try {
       return decodeURIComponent(keys);

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A disk grows, moves to another storage, or is taken out.
+  // Resizes, moves or detaches a disk.
   import { lookAgain } from '../../api/live.svelte';
   import { call } from '../../api/session.svelte';
   import Dialog from '../../ui/Dialog.svelte';

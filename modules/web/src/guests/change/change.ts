@@ -4,7 +4,7 @@ import { call } from '../../api/session.svelte';
 import type { Guest } from '../guests';
 import type { Config, Part } from '../hardware';
 
-/** What a dialog that changes a part is given. */
+/** The properties of a dialog that edits a part. */
 export interface Subject {
   guest: Guest;
   config: Config;
@@ -12,7 +12,7 @@ export interface Subject {
   close: () => void;
 }
 
-/** Options without a value go back to their defaults; a change by somebody else meanwhile is not overwritten. */
+/** Options without a value are reset to their defaults. A concurrent change is not overwritten. */
 export async function change(guest: Guest, config: Config, wanted: Record<string, string>) {
   const set = Object.entries(wanted).filter(([key, value]) => value !== '' && value !== String(config[key] ?? ''));
   const gone = Object.keys(wanted).filter(key => wanted[key] === '' && key in config);
