@@ -30,10 +30,16 @@ public final class MethodTable {
   private final Map<Verb, Map<String, Found>> plain = new EnumMap<>(Verb.class);
 
   private final Access access;
+  private final Quotas quotas;
 
   /** Methods that only root@pam may call, unless they are for everyone. */
   public MethodTable(List<? extends MethodSet> sets) {
     this(sets, Privileges.ROOT_ONLY);
+  }
+
+  /** Methods without quotas. */
+  public MethodTable(List<? extends MethodSet> sets, Privileges privileges) {
+    this(sets, privileges, Quotas.NONE);
   }
 
   /**
@@ -42,8 +48,9 @@ public final class MethodTable {
    * @param privileges what was given to users
    * @throws IllegalStateException when two areas claim the same method
    */
-  public MethodTable(List<? extends MethodSet> sets, Privileges privileges) {
+  public MethodTable(List<? extends MethodSet> sets, Privileges privileges, Quotas quotas) {
     access = new Access(privileges);
+    this.quotas = quotas;
     List<Row> all = new ArrayList<>();
     Map<String, Method> seen = new LinkedHashMap<>();
     for (MethodSet set : sets) {
@@ -150,7 +157,7 @@ public final class MethodTable {
     try {
       Access.enforce(found, held, call);
       Method method = found.method();
-      return Access.filter(method.permission(), call, method.handler().answer(call));
+      return Access.filter(method.permission(), call, quotas.answer(method, call));
     } catch (ApiException error) {
       throw error;
     } catch (InvalidInput refused) {

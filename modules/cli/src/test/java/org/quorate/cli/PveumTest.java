@@ -10,28 +10,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.quorate.access.ldap.DirectoryRealm;
+import org.quorate.access.AccessControl;
 import org.quorate.access.login.LoginLog;
-import org.quorate.access.login.PasswordConfirmation;
-import org.quorate.access.login.Realms;
 import org.quorate.access.realm.PasswordCheck;
-import org.quorate.access.realm.PveRealm;
-import org.quorate.access.realm.RealmFile;
-import org.quorate.access.session.Sessions;
-import org.quorate.access.store.AccessStore;
-import org.quorate.access.tfa.SecondFactors;
-import org.quorate.access.token.ApiTokens;
 import org.quorate.api.Method;
-import org.quorate.api.access.AccessMethods;
-import org.quorate.api.access.AclMethods;
-import org.quorate.api.access.DomainMethods;
-import org.quorate.api.access.FactorMethods;
-import org.quorate.api.access.GroupMethods;
-import org.quorate.api.access.RoleMethods;
-import org.quorate.api.access.SyncMethods;
-import org.quorate.api.access.TokenMethods;
-import org.quorate.api.access.UserMethods;
-import org.quorate.api.access.Welcome;
+import org.quorate.api.access.AccessApi;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.model.tree.Tree;
 
@@ -40,13 +23,7 @@ class PveumTest {
   private static final List<Method> TABLE = table();
 
   private static List<Method> table() {
-    AccessStore users =
-        new AccessStore(
-            new Tree(java.nio.file.Path.of("/nowhere"), Tree.LIMIT),
-            (file, edit) -> edit.call(),
-            InstantSource.system());
-    ApiTokens tokens = new ApiTokens(users, () -> false);
-    PveRealm pve = new PveRealm(users);
+
     LoginLog silent =
         new LoginLog() {
           @Override
@@ -55,30 +32,22 @@ class PveumTest {
           @Override
           public void success(String line) {}
         };
-    Sessions sessions =
-        new Sessions(
-            () -> {
-              throw new AssertionError("nobody logs in");
-            },
-            users,
-            tokens,
+    AccessControl access =
+        AccessControl.of(
+            new Tree(java.nio.file.Path.of("/nowhere"), Tree.LIMIT),
+            (file, edit) -> edit.call(),
+            new AccessControl.Node(
+                () -> {
+                  throw new AssertionError("nobody logs in");
+                },
+                (user, password, client) -> new PasswordCheck.Answer.Wrong(""),
+                silent,
+                () -> false,
+                Duration.ZERO),
             InstantSource.system());
-    PasswordCheck nobody = (user, password, client) -> new PasswordCheck.Answer.Wrong("");
-    Realms realms = new Realms(nobody, pve, new DirectoryRealm(new RealmFile(users)));
-    Welcome welcome = new Welcome(sessions, users, java.util.Optional::empty);
-    SecondFactors factors = new SecondFactors(users, InstantSource.system());
-    PasswordConfirmation confirmation = new PasswordConfirmation(realms, silent, Duration.ZERO);
-    return Stream.of(
-            new AccessMethods(sessions, realms, pve, users, factors, silent, welcome, confirmation),
-            new DomainMethods(users, new RealmFile(users)),
-            new SyncMethods(new RealmFile(users), users),
-            new FactorMethods(users, factors, confirmation),
-            new UserMethods(users, pve),
-            new TokenMethods(users, tokens),
-            new GroupMethods(users),
-            new RoleMethods(users),
-            new AclMethods(users),
-            new PoolMethods(users, call -> List.of()))
+    return Stream.concat(
+            AccessApi.methods(access, java.util.Optional::empty).stream(),
+            Stream.of(new PoolMethods(access.store(), access.pools(), call -> List.of())))
         .flatMap(set -> set.methods().stream())
         .toList();
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import javax.naming.AuthenticationException;
 import javax.naming.NamingException;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.realm.ConnectionCheck;
 import org.quorate.access.realm.RealmFile;
 import org.quorate.model.config.Section;
 
@@ -13,7 +14,7 @@ import org.quorate.model.config.Section;
  * Checks passwords by logging in to an LDAP server (RFC 4513) with them: as {@code NAME@DOMAIN} to
  * Active Directory, else as the one entry that a search finds.
  */
-public final class DirectoryRealm {
+public final class DirectoryRealm implements ConnectionCheck {
   private static final String WRONG = "Authentication failure";
 
   private final RealmFile realms;
@@ -92,5 +93,10 @@ public final class DirectoryRealm {
     try (DirectoryConnection connection = new DirectoryConnection(server, address)) {
       connection.login(name, password);
     }
+  }
+
+  @Override
+  public void checkConnection(Section realm, Optional<String> password) throws IOException {
+    new DirectoryReader(realm, password.orElseGet(() -> realms.password(realm.id()))).check();
   }
 }

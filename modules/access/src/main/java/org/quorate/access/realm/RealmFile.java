@@ -1,22 +1,27 @@
 package org.quorate.access.realm;
 
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
-import org.quorate.access.ldap.DirectoryReader;
 import org.quorate.access.store.AccessStore;
-import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.LineNotice;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.TextDigest;
 
 /** {@code domains.cfg}, and the passwords with which directories are searched. */
 public final class RealmFile {
   /** Below {@code /etc/pve}. */
   public static final String PATH = "domains.cfg";
+
+  /** The realms that always exist, with their default comments. */
+  public static final Map<String, String> BUILT_IN =
+      Map.of("pam", "Linux PAM standard authentication", "pve", "Proxmox VE authentication server");
 
   private static final String TFA = "tfa";
   private static final Pattern TFA_LINE = Pattern.compile("(?iU)\\s*tfa\\b");
@@ -29,6 +34,23 @@ public final class RealmFile {
 
   public SectionConfig read() {
     return SectionConfig.parse(files.text(PATH));
+  }
+
+  /** What clients send back to change only the version that they have read. */
+  public String digest() {
+    return TextDigest.of(files.text(PATH));
+  }
+
+  /** The realms that users can log in to, the built-in ones first. */
+  public List<Section> all() {
+    SectionConfig config = read();
+    Set<String> names = new LinkedHashSet<>(List.of("pam", "pve"));
+    config.sections().stream()
+        .filter(one -> isElsewhere(one.type()))
+        .forEach(one -> names.add(one.id()));
+    return names.stream()
+        .map(name -> config.section(name).orElseGet(() -> Section.of(name, name)))
+        .toList();
   }
 
   public Optional<Section> realm(String name) {
@@ -92,25 +114,12 @@ public final class RealmFile {
     return text.matches("[A-Za-z][A-Za-z0-9-]{0,63}");
   }
 
-  /**
-   * Refuses a directory that does not answer.
-   *
-   * @param given the password of {@code bind_dn}, when it is a new one
-   */
-  public void requireAnswer(Section realm, Optional<String> given) {
-    try {
-      new DirectoryReader(realm, given.orElseGet(() -> password(realm.id()))).check();
-    } catch (IOException away) {
-      throw Refused.parameter("check-connection", String.valueOf(away.getMessage()));
-    }
-  }
-
   /** What {@code bind_dn} logs in with; empty when there is none. */
   public String password(String realm) {
     return files.text(secret(realm)).lines().findFirst().orElse("");
   }
 
-  public static String secret(String realm) {
+  static String secret(String realm) {
     return "priv/realm/" + realm + ".pw";
   }
 }

@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.quorate.model.UserId;
 
 /**
@@ -205,15 +206,19 @@ public final class PrivilegeResolver {
     }
     roles.forEach(
         (role, propagates) ->
-            privileges(role).forEach(one -> held.merge(one, propagates, Boolean::logicalOr)));
+            file.privilegesOf(role)
+                .orElse(Set.of())
+                .forEach(one -> held.merge(one, propagates, Boolean::logicalOr)));
     return held;
   }
 
-  /** A role of the file cannot change what a built-in one means. */
-  private Set<String> privileges(String role) {
-    Set<String> builtIn = Roles.BUILT_IN.get(role);
-    return builtIn != null
-        ? builtIn
-        : file.role(role).map(UserEntry.Role::privileges).orElse(Set.of());
+  /** Every privilege that the user holds on at least one path. */
+  public Set<String> anywhere(UserId user) {
+    if (user.equals(UserId.ROOT)) {
+      return Roles.PRIVILEGES;
+    }
+    return paths().stream()
+        .flatMap(path -> on(user, path).keySet().stream())
+        .collect(Collectors.toSet());
   }
 }

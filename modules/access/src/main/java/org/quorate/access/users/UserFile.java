@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 import org.quorate.model.config.LineNotice;
 
 /**
@@ -119,6 +121,42 @@ public final class UserFile {
 
   public Optional<UserEntry.User> user(UserId id) {
     return find(UserEntry.User.class, "user:" + id);
+  }
+
+  /**
+   * The user; root@pam is there without a line of its own.
+   *
+   * @throws Refused when there is no such user
+   */
+  public UserEntry.User requireUser(UserId id) {
+    return user(id)
+        .or(
+            () ->
+                Optional.of(id)
+                    .filter(UserId.ROOT::equals)
+                    .map(root -> UserEntry.User.of(root, true)))
+        .orElseThrow(() -> new Refused("no such user ('" + id + "')"));
+  }
+
+  public Optional<UserEntry.Pool> pool(String name) {
+    return all(UserEntry.Pool.class).stream().filter(pool -> pool.name().equals(name)).findFirst();
+  }
+
+  /** The pool that the VMID is a member of. */
+  public Optional<String> poolOf(VmId vmid) {
+    return all(UserEntry.Pool.class).stream()
+        .filter(pool -> pool.guests().contains(vmid.toString()))
+        .map(UserEntry.Pool::name)
+        .findFirst();
+  }
+
+  /**
+   * The privileges of a built-in or custom role; empty when there is no such role. A role of the
+   * file cannot change what a built-in one means.
+   */
+  public Optional<Set<String>> privilegesOf(String role) {
+    return Optional.ofNullable(Roles.BUILT_IN.get(role))
+        .or(() -> role(role).map(UserEntry.Role::privileges));
   }
 
   public Optional<UserEntry.Token> token(UserId id) {

@@ -2,20 +2,15 @@ package org.quorate.api.access;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.quorate.access.acl.AclLimits;
+import org.quorate.access.acl.AclEditor;
 import org.quorate.access.acl.Grantor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.AccessPath;
 import org.quorate.access.users.PrivilegeResolver;
-import org.quorate.access.users.Roles;
 import org.quorate.access.users.UserEntry;
-import org.quorate.access.users.UserFile;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -23,16 +18,17 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.reserve.Reserves;
-import org.quorate.model.Quoted;
 import org.quorate.model.UserId;
 
 /** {@code /access/acl}: who was given what, and {@code /access/permissions}: what follows. */
-public final class AclMethods implements MethodSet {
+final class AclMethods implements MethodSet {
 
   private final AccessStore users;
+  private final AclEditor editor;
 
-  public AclMethods(AccessStore users) {
+  AclMethods(AccessStore users, AclEditor editor) {
     this.users = users;
+    this.editor = editor;
   }
 
   @Override
@@ -97,65 +93,6 @@ public final class AclMethods implements MethodSet {
     return rows;
   }
 
-  private @Nullable Object change(Call call) {
-    boolean delete = call.flag("delete", false);
-    String path =
-        delete ? AccessPath.normal(call.string("path")) : AccessPath.known(call.string("path"));
-
-    users.edit(
-        file -> {
-          Set<String> roles = new LinkedHashSet<>(call.list("roles"));
-          for (String role : roles) {
-            if (!delete && !Roles.BUILT_IN.containsKey(role) && file.role(role).isEmpty()) {
-              throw ApiException.parameter(
-                  "roles", "role '" + Quoted.of(role) + "' does not exist");
-            }
-          }
-          UserEntry.Acl acl =
-              new UserEntry.Acl(
-                  call.flag("propagate", true), path, holders(call, file, delete), roles);
-          if (acl.holders().isEmpty() || roles.isEmpty()) {
-            throw ApiException.parameter("users", "name users, groups or tokens, and roles");
-          }
-          if (delete) {
-            return file.revoke(acl);
-          }
-          UserFile granted = file.grant(acl);
-          AclLimits.require(
-              new Grantor(call.may(path, "Permissions.Modify"), Reserves.isAdministrator(call)),
-              path,
-              file,
-              granted);
-          return granted;
-        });
-    return null;
-  }
-
-  private static Set<String> holders(Call call, UserFile file, boolean delete) {
-    Set<String> holders = new LinkedHashSet<>();
-    for (String text : call.list("users")) {
-      UserId user = AccessParameters.user("users", text);
-      if (!delete) {
-        var unused = AccessParameters.known(file, user);
-      }
-      holders.add(user.toString());
-    }
-    for (String text : call.list("tokens")) {
-      UserId token = UserId.parse(text);
-      if (!token.isToken() || (!delete && file.token(token).isEmpty())) {
-        throw ApiException.parameter("tokens", "no such token '" + Quoted.of(text) + "'");
-      }
-      holders.add(token.toString());
-    }
-    for (String group : call.list("groups")) {
-      if (!delete && file.group(group).isEmpty()) {
-        throw ApiException.parameter("groups", "no such group '" + Quoted.of(group) + "'");
-      }
-      holders.add("@" + group);
-    }
-    return holders;
-  }
-
   private Object permissions(Call call) {
     UserId who = call.optional("userid").map(UserId::parse).orElse(call.user());
 
@@ -179,5 +116,23 @@ public final class AclMethods implements MethodSet {
     Map<String, Integer> out = new LinkedHashMap<>();
     held.forEach((privilege, propagates) -> out.put(privilege, propagates ? 1 : 0));
     return out;
+  }
+
+  private @Nullable Object change(Call call) {
+    AclEditor.Assignment assignment =
+        new AclEditor.Assignment(
+            call.string("path"),
+            call.list("roles"),
+            call.list("users"),
+            call.list("tokens"),
+            call.list("groups"),
+            call.flag("propagate", true));
+    if (call.flag("delete", false)) {
+      editor.revoke(assignment);
+    } else {
+      boolean managesPath = call.may(AccessPath.known(assignment.path()), "Permissions.Modify");
+      editor.grant(assignment, new Grantor(managesPath, Reserves.isAdministrator(call)));
+    }
+    return null;
   }
 }

@@ -5,7 +5,6 @@ import java.util.Set;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.AccessPath;
 import org.quorate.access.users.PrivilegeResolver;
-import org.quorate.access.users.Roles;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
 import org.quorate.api.Call;
@@ -58,7 +57,7 @@ record AclRights(AccessStore users) {
     }
     boolean nested = path.startsWith("/pool/") && call.flag("propagate", true);
     for (String role : call.list("roles")) {
-      Set<String> privileges = privileges(role);
+      Set<String> privileges = users.file().privilegesOf(role).orElse(Set.of());
       if (privileges.isEmpty()) {
         call.require(path, MODIFY); // NoAccess and unknown roles replace inherited ones
       }
@@ -102,12 +101,5 @@ record AclRights(AccessStore users) {
         }
       }
     }
-  }
-
-  private Set<String> privileges(String role) {
-    Set<String> builtIn = Roles.BUILT_IN.get(role);
-    return builtIn != null
-        ? builtIn
-        : users.file().role(role).map(UserEntry.Role::privileges).orElse(Set.of());
   }
 }

@@ -4,13 +4,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.login.PasswordConfirmation;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.tfa.Factor;
+import org.quorate.access.tfa.FactorEditor;
 import org.quorate.access.tfa.SecondFactors;
-import org.quorate.access.tfa.Totp;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
@@ -20,32 +19,33 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
 import org.quorate.model.UserId;
+import org.quorate.model.config.Flag;
 import tools.jackson.databind.json.JsonMapper;
 
 /** {@code /access/tfa}: second factors. */
-public final class FactorMethods implements MethodSet {
+final class FactorMethods implements MethodSet {
   private static final String ALL = "/access/tfa";
   private static final String USER = ALL + "/{userid}";
   private static final String ONE = USER + "/{id}";
-
-  /** More of them are no safer, and each costs a look at a login. */
-  private static final int FACTORS_MAX = 10;
 
   private static final Type TEXT = Type.text(256);
   private static final Type PASSWORD = Type.text(4096);
 
   private final AccessStore users;
   private final SecondFactors factors;
+  private final FactorEditor editor;
   private final PasswordConfirmation confirmation;
   private final UserRights rights;
 
-  public FactorMethods(
-      AccessStore users, SecondFactors factors, PasswordConfirmation confirmation) {
+  FactorMethods(
+      AccessStore users,
+      SecondFactors factors,
+      FactorEditor editor,
+      PasswordConfirmation confirmation) {
     this.users = users;
     this.factors = factors;
+    this.editor = editor;
     this.confirmation = confirmation;
     this.rights = new UserRights(users);
   }
@@ -58,7 +58,7 @@ public final class FactorMethods implements MethodSet {
             .build();
     return List.of(
         get(ALL, "The users' second factors.", rights.visibleFactors(), this::list),
-        get(USER, "A user's second factors.", rights.read(), call -> rows(seen(call))),
+        get(USER, "A user's second factors.", rights.read(), call -> rows(factors.of(user(call)))),
         get(ONE, "A second factor.", rights.read(), this::read),
         change(
             Verb.POST,
@@ -102,7 +102,10 @@ public final class FactorMethods implements MethodSet {
             call ->
                 Map.of(
                     "types",
-                    Factor.usable(seen(call)).stream().map(Factor::type).distinct().toList())),
+                    Factor.usable(factors.of(user(call))).stream()
+                        .map(Factor::type)
+                        .distinct()
+                        .toList())),
         new Method(
             Verb.PUT,
             "/access/users/{userid}/unlock-tfa",
@@ -110,7 +113,7 @@ public final class FactorMethods implements MethodSet {
             Parameters.none(),
             rights.administer(),
             call -> {
-              UserId user = AccessParameters.user(call.path("userid"));
+              UserId user = AccessParameters.user(call);
               return factors.unlock(user) ? 1 : 0;
             }));
   }
@@ -125,12 +128,9 @@ public final class FactorMethods implements MethodSet {
     return new Method(verb, path, description, parameters, rights.factors(), handler);
   }
 
-  /** The factors of the path's user. */
-  private List<Factor> seen(Call call) {
-    UserId user = AccessParameters.user(call.path("userid"));
-
-    var unused = AccessParameters.known(users.file(), user);
-    return factors.of(user);
+  /** The path's user, who must exist. */
+  private UserId user(Call call) {
+    return users.file().requireUser(AccessParameters.user(call)).id();
   }
 
   private Object list(Call call) {
@@ -167,53 +167,35 @@ public final class FactorMethods implements MethodSet {
   }
 
   private Object read(Call call) {
-    return row(find(seen(call), call.path("id")));
-  }
-
-  private static Factor find(List<Factor> factors, String id) {
-    return factors.stream()
-        .filter(one -> one.id().equals(id))
-        .findFirst()
-        .orElseThrow(
-            () -> ApiException.failed("there is no second factor '" + Quoted.of(id) + "'"));
+    return row(editor.get(user(call), call.path("id")));
   }
 
   /** The path's user, after the caller has confirmed the password. */
   private UserId changed(Call call) throws InterruptedException {
-    UserId user = AccessParameters.user(call.path("userid"));
-    var unused = AccessParameters.known(users.file(), user);
+    UserId user = user(call);
     AccessParameters.confirmPassword(confirmation, call, "password");
     return user;
   }
 
   private Object add(Call call) throws InterruptedException {
     UserId user = changed(call);
-    if (call.string("type").equals("recovery")) {
-      List<String> codes = factors.newCodes(user);
-      return Map.of("id", "recovery", "recovery", codes);
-    }
-    if (call.string("type").equals("webauthn")) {
-      return addKey(call, user);
-    }
-    if (!call.string("type").equals("totp")) {
-      throw ApiException.parameter("type", "this kind is not supported: use totp or webauthn");
-    }
+    return switch (call.string("type")) {
+      case "recovery" -> Map.of("id", "recovery", "recovery", factors.newCodes(user));
+      case "webauthn" -> addKey(call, user);
+      case "totp" -> addTotp(call, user);
+      default ->
+          throw ApiException.parameter("type", "this kind is not supported: use totp or webauthn");
+    };
+  }
+
+  private Object addTotp(Call call, UserId user) {
     if (call.optional("totp").isEmpty()) {
       throw ApiException.parameter("totp", "what the app was shown is missing: otpauth://totp/…");
     }
-    Totp totp;
-    try {
-      totp = Totp.parse(call.string("totp"));
-    } catch (InvalidInput refused) {
-      throw ApiException.parameter("totp", String.valueOf(refused.getMessage()));
-    }
-    if (totp.step(call.optional("value").orElse(""), factors.now(), Long.MIN_VALUE / 2).isEmpty()) {
-      throw ApiException.parameter(
-          "value", "this is not the code that the app shows now: are both clocks right?");
-    }
-    String id = UUID.randomUUID().toString();
     String description = call.optional("description").orElse("");
-    return added(user, new Factor.App(id, description, factors.now(), true, totp));
+    return Map.of(
+        "id",
+        editor.addTotp(user, call.string("totp"), call.optional("value").orElse(""), description));
   }
 
   /** The first call gets a challenge for the browser, the second one brings what it made of it. */
@@ -221,56 +203,21 @@ public final class FactorMethods implements MethodSet {
     if (call.optional("value").isEmpty()) {
       return Map.of("challenge", JsonMapper.shared().writeValueAsString(factors.keyOptions(user)));
     }
-    String id = UUID.randomUUID().toString();
     String description = call.optional("description").orElse("");
-    try {
-      return added(user, factors.newKey(user, id, description, call.string("value")));
-    } catch (InvalidInput refused) {
-      throw ApiException.parameter("value", String.valueOf(refused.getMessage()));
-    }
-  }
-
-  private Object added(UserId user, Factor fresh) {
-    factors.edit(
-        user,
-        own -> {
-          if (own.size() >= FACTORS_MAX) {
-            throw ApiException.failed(user + " has " + FACTORS_MAX + " second factors: delete one");
-          }
-          own.add(fresh);
-          return own;
-        });
-    return Map.of("id", fresh.id());
+    return Map.of("id", editor.addKey(user, call.string("value"), description));
   }
 
   private @Nullable Object change(Call call) throws InterruptedException {
-    UserId user = changed(call);
-    factors.edit(
-        user,
-        own -> {
-          Factor old = find(own, call.path("id"));
-          own.set(
-              own.indexOf(old),
-              old.changed(
-                      call.optional("description").orElse(old.description()),
-                      call.flag("enable", old.enabled()))
-                  .orElseThrow(
-                      () ->
-                          ApiException.failed(
-                              "only apps and keys can be changed: add a new factor")));
-          return own;
-        });
+    editor.update(
+        changed(call),
+        call.path("id"),
+        call.optional("description"),
+        call.optional("enable").map(Flag::isOn));
     return null;
   }
 
   private @Nullable Object delete(Call call) throws InterruptedException {
-    UserId user = changed(call);
-    factors.edit(
-        user,
-        own -> {
-          own.remove(find(own, call.path("id")));
-          return own;
-        });
+    editor.delete(changed(call), call.path("id"));
     return null;
   }
 }

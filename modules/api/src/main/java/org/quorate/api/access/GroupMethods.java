@@ -3,12 +3,10 @@ package org.quorate.api.access;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.account.GroupEditor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
-import org.quorate.access.users.UserFile;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -17,15 +15,17 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 
 /** {@code /access/groups}. */
-public final class GroupMethods implements MethodSet {
+final class GroupMethods implements MethodSet {
   private static final String GROUPS = AccessParameters.GROUPS;
   private static final String GROUP = GROUPS + "/{groupid}";
   private static final Permission MAY_CHANGE = Permission.on(GROUPS, "Group.Allocate");
 
   private final AccessStore users;
+  private final GroupEditor editor;
 
-  public GroupMethods(AccessStore users) {
+  GroupMethods(AccessStore users, GroupEditor editor) {
     this.users = users;
+    this.editor = editor;
   }
 
   @Override
@@ -69,12 +69,6 @@ public final class GroupMethods implements MethodSet {
             this::delete));
   }
 
-  private static UserEntry.Group group(Call call, UserFile file) {
-    String name = call.path("groupid");
-    return file.group(name)
-        .orElseThrow(() -> ApiException.failed("group '" + name + "' does not exist"));
-  }
-
   private Object list(Call call) {
     return users.file().all(UserEntry.Group.class).stream()
         .map(
@@ -91,7 +85,7 @@ public final class GroupMethods implements MethodSet {
   }
 
   private Object read(Call call) {
-    UserEntry.Group group = group(call, users.file());
+    UserEntry.Group group = editor.get(call.path("groupid"));
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("members", List.copyOf(group.members()));
     if (!group.comment().isEmpty()) {
@@ -101,37 +95,17 @@ public final class GroupMethods implements MethodSet {
   }
 
   private @Nullable Object create(Call call) {
-    String name = call.string("groupid");
-    users.edit(
-        file -> {
-          if (file.group(name).isPresent()) {
-            throw ApiException.failed("group '" + name + "' already exists");
-          }
-          return file.with(
-              new UserEntry.Group(name, Set.of(), call.optional("comment").orElse("")));
-        });
+    editor.create(call.string("groupid"), call.optional("comment").orElse(""));
     return null;
   }
 
   private @Nullable Object change(Call call) {
-    users.edit(
-        file -> {
-          UserEntry.Group group = group(call, file);
-          return file.with(
-              new UserEntry.Group(
-                  group.name(), group.members(), call.optional("comment").orElse(group.comment())));
-        });
+    editor.update(call.path("groupid"), call.optional("comment"));
     return null;
   }
 
   private @Nullable Object delete(Call call) {
-    users.edit(
-        file -> {
-          UserEntry.Group group = group(call, file);
-          return file.without(group)
-              .withoutHolder("@" + group.name())
-              .withoutObject(GROUPS + "/" + group.name());
-        });
+    editor.delete(call.path("groupid"));
     return null;
   }
 }

@@ -8,11 +8,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.acl.RoleEditor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.Roles;
 import org.quorate.access.users.UserEntry;
-import org.quorate.access.users.UserFile;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -20,18 +19,19 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.model.Quoted;
 
 /** {@code /access/roles}: privileges that are given together. */
-public final class RoleMethods implements MethodSet {
+final class RoleMethods implements MethodSet {
   private static final String ROLES = "/access/roles";
   private static final String ROLE = ROLES + "/{roleid}";
   private static final Permission MAY_CHANGE = Permission.on("/access", "Sys.Modify");
 
   private final AccessStore users;
+  private final RoleEditor editor;
 
-  public RoleMethods(AccessStore users) {
+  RoleMethods(AccessStore users, RoleEditor editor) {
     this.users = users;
+    this.editor = editor;
   }
 
   @Override
@@ -96,73 +96,25 @@ public final class RoleMethods implements MethodSet {
   }
 
   private Object read(Call call) {
-    Set<String> builtIn = Roles.BUILT_IN.get(call.path("roleid"));
+
     Map<String, Object> row = new TreeMap<>();
-    (builtIn != null ? builtIn : role(call, users.file()).privileges())
-        .forEach(privilege -> row.put(privilege, 1));
+    editor.privilegesOf(call.path("roleid")).forEach(privilege -> row.put(privilege, 1));
     return row;
   }
 
-  /** One that can be changed. */
-  private static UserEntry.Role role(Call call, UserFile file) {
-    String name = call.path("roleid");
-    refuseBuiltIn(name);
-    return file.role(name)
-        .orElseThrow(() -> ApiException.failed("role '" + name + "' does not exist"));
-  }
-
-  private static void refuseBuiltIn(String name) {
-    if (Roles.BUILT_IN.containsKey(name)) {
-      throw ApiException.failed(
-          "role '" + name + "' is the same in every cluster: create one of your own");
-    }
-  }
-
-  private static Set<String> privileges(Call call) {
-    Set<String> privileges = new TreeSet<>(call.list("privs"));
-    for (String privilege : privileges) {
-      if (!Roles.PRIVILEGES.contains(privilege)) {
-        throw ApiException.parameter(
-            "privs", "there is no privilege '" + Quoted.of(privilege) + "'");
-      }
-    }
-    return privileges;
-  }
-
   private @Nullable Object create(Call call) {
-    String name = call.string("roleid");
-    refuseBuiltIn(name);
-    UserEntry.Role role = new UserEntry.Role(name, privileges(call));
-    users.edit(
-        file -> {
-          if (file.role(name).isPresent()) {
-            throw ApiException.failed("role '" + name + "' already exists");
-          }
-          return file.with(role);
-        });
+    editor.create(call.string("roleid"), call.list("privs"));
     return null;
   }
 
   private @Nullable Object change(Call call) {
-    Set<String> given = privileges(call);
-    users.edit(
-        file -> {
-          UserEntry.Role role = role(call, file);
-          Set<String> privileges = new TreeSet<>(given);
-          if (call.flag("append", false) || call.optional("privs").isEmpty()) {
-            privileges.addAll(role.privileges());
-          }
-          return file.with(new UserEntry.Role(role.name(), privileges));
-        });
+    boolean append = call.flag("append", false) || call.optional("privs").isEmpty();
+    editor.update(call.path("roleid"), call.list("privs"), append);
     return null;
   }
 
   private @Nullable Object delete(Call call) {
-    users.edit(
-        file -> {
-          UserEntry.Role role = role(call, file);
-          return file.without(role).withoutGrantsOf(role.name());
-        });
+    editor.delete(call.path("roleid"));
     return null;
   }
 }

@@ -6,12 +6,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.store.AccessStore;
-import org.quorate.access.store.SecretFile;
-import org.quorate.access.token.ApiTokens;
-import org.quorate.access.token.TokenLimits;
+import org.quorate.access.token.TokenEditor;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -24,16 +21,16 @@ import org.quorate.model.UserId;
  * {@code /access/users/{userid}/token}. Users have their own tokens in hand; a token has none, or
  * it could give itself all that its user may.
  */
-public final class TokenMethods implements MethodSet {
+final class TokenMethods implements MethodSet {
   private static final String TOKENS = "/access/users/{userid}/token";
   private static final String TOKEN = TOKENS + "/{tokenid}";
 
   private final AccessStore users;
-  private final ApiTokens tokens;
+  private final TokenEditor editor;
 
-  public TokenMethods(AccessStore users, ApiTokens tokens) {
+  TokenMethods(AccessStore users, TokenEditor editor) {
     this.users = users;
-    this.tokens = tokens;
+    this.editor = editor;
   }
 
   @Override
@@ -101,67 +98,6 @@ public final class TokenMethods implements MethodSet {
     return row;
   }
 
-  private static UserId owner(Call call, UserFile file) {
-    UserId user = AccessParameters.user(call.path("userid"));
-
-    return AccessParameters.known(file, user).id();
-  }
-
-  private static UserEntry.Token token(Call call, UserFile file) {
-    UserId id = owner(call, file).withToken(name(call));
-    return file.token(id)
-        .orElseThrow(
-            () -> ApiException.failed("no such token '" + id.token() + "' of " + id.owner()));
-  }
-
-  private static String name(Call call) {
-    String name = call.path("tokenid");
-    if (!name.matches("[A-Za-z][A-Za-z0-9._-]{1,31}")) {
-      throw ApiException.parameter("tokenid", "use 2 to 32 letters, digits and . _ -");
-    }
-    return name;
-  }
-
-  private Object list(Call call) {
-    UserFile file = users.file();
-    return rows(file, owner(call, file));
-  }
-
-  private Object read(Call call) {
-    return row(token(call, users.file()));
-  }
-
-  private Object create(Call call) {
-    UserId id = AccessParameters.user(call.path("userid")).withToken(name(call));
-    UserEntry.Token fresh = changed(call, new UserEntry.Token(id, 0, true, ""));
-    users.requireRoom(SecretFile.TOKENS);
-    users.requireRoom(SecretFile.TOKEN_HASHES);
-    users.edit(
-        file -> {
-          UserId owner = owner(call, file);
-          if (file.token(id).isPresent()) {
-            throw ApiException.failed("token '" + id.token() + "' of " + owner + " already exists");
-          }
-          return TokenLimits.with(file, fresh, call.user());
-        });
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("full-tokenid", id.toString());
-    answer.put("info", row(fresh));
-    answer.put("value", tokens.renew(id));
-    return answer;
-  }
-
-  private Object change(Call call) {
-    users.edit(file -> TokenLimits.with(file, changed(call, token(call, file)), call.user()));
-    UserEntry.Token token = token(call, users.file());
-    Map<String, Object> answer = row(token);
-    if (call.flag("regenerate", false)) {
-      answer.put("full-tokenid", token.id().toString());
-      answer.put("value", tokens.renew(token.id()));
-    }
-    return answer;
-  }
-
   private static UserEntry.Token changed(Call call, UserEntry.Token token) {
     List<String> gone = call.list("delete");
     return new UserEntry.Token(
@@ -173,13 +109,46 @@ public final class TokenMethods implements MethodSet {
         call.optional("comment").orElse(gone.contains("comment") ? "" : token.comment()));
   }
 
+  private Object list(Call call) {
+    UserFile file = users.file();
+    return rows(file, file.requireUser(AccessParameters.user(call)).id());
+  }
+
+  private Object read(Call call) {
+    return row(editor.get(AccessParameters.user(call), call.path("tokenid")));
+  }
+
+  private Object create(Call call) {
+    TokenEditor.Created created =
+        editor.create(
+            AccessParameters.user(call),
+            call.path("tokenid"),
+            token -> changed(call, token),
+            call.user());
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("full-tokenid", created.token().id().toString());
+    answer.put("info", row(created.token()));
+    answer.put("value", created.secret().reveal());
+    return answer;
+  }
+
+  private Object change(Call call) {
+    UserEntry.Token token =
+        editor.update(
+            AccessParameters.user(call),
+            call.path("tokenid"),
+            old -> changed(call, old),
+            call.user());
+    Map<String, Object> answer = row(token);
+    if (call.flag("regenerate", false)) {
+      answer.put("full-tokenid", token.id().toString());
+      answer.put("value", editor.regenerate(token.id()).reveal());
+    }
+    return answer;
+  }
+
   private @Nullable Object delete(Call call) {
-    users.edit(
-        file -> {
-          UserEntry.Token token = token(call, file);
-          return file.without(token).withoutHolder(token.id().toString());
-        });
-    users.forgetToken(AccessParameters.user(call.path("userid")).withToken(name(call)));
+    editor.delete(AccessParameters.user(call), call.path("tokenid"));
     return null;
   }
 }

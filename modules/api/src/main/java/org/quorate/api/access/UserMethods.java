@@ -5,15 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorate.access.account.RemovedUsers;
+import org.quorate.access.account.UserEditor;
 import org.quorate.access.realm.PveRealm;
-import org.quorate.access.realm.RealmFile;
 import org.quorate.access.store.AccessStore;
-import org.quorate.access.store.SecretFile;
-import org.quorate.access.tfa.SecondFactors;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -25,16 +21,16 @@ import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;
 
 /** {@code /access/users}: who there is. */
-public final class UserMethods implements MethodSet {
+final class UserMethods implements MethodSet {
   private static final String USERS = "/access/users";
   private static final String USER = USERS + "/{userid}";
 
   private final AccessStore users;
-  private final PveRealm passwords;
+  private final UserEditor editor;
 
-  public UserMethods(AccessStore users, PveRealm passwords) {
+  UserMethods(AccessStore users, UserEditor editor) {
     this.users = users;
-    this.passwords = passwords;
+    this.editor = editor;
   }
 
   @Override
@@ -97,7 +93,7 @@ public final class UserMethods implements MethodSet {
     UserFile file = users.file();
     List<UserEntry.User> all = new ArrayList<>(file.all(UserEntry.User.class));
     if (file.user(UserId.ROOT).isEmpty()) {
-      all.addFirst(AccessParameters.known(file, UserId.ROOT));
+      all.addFirst(file.requireUser(UserId.ROOT));
     }
     List<Map<String, Object>> rows = new ArrayList<>();
     for (UserEntry.User user : all) {
@@ -133,9 +129,9 @@ public final class UserMethods implements MethodSet {
 
   private Object read(Call call) {
     UserFile file = users.file();
-    UserId id = AccessParameters.user(call.path("userid"));
+    UserId id = AccessParameters.user(call);
 
-    Map<String, Object> row = row(AccessParameters.known(file, id));
+    Map<String, Object> row = row(file.requireUser(id));
     row.put("groups", file.groupsOf(id));
     Map<String, Object> named = new LinkedHashMap<>();
     for (Map<String, Object> token : TokenMethods.rows(file, id)) {
@@ -143,59 +139,6 @@ public final class UserMethods implements MethodSet {
     }
     row.put("tokens", named);
     return row;
-  }
-
-  private @Nullable Object create(Call call) {
-    UserId id = AccessParameters.user(call.string("userid"));
-
-    boolean kept = id.realm().equals(PveRealm.NAME);
-    boolean known = kept || id.realm().equals(UserId.ROOT.realm());
-    if (!known
-        && new RealmFile(users)
-            .realm(id.realm())
-            .filter(realm -> RealmFile.isElsewhere(realm.type()))
-            .isEmpty()) {
-      throw ApiException.parameter("userid", "there is no realm '" + id.realm() + "'");
-    }
-    if (!kept && call.optional("password").isPresent()) {
-      throw ApiException.parameter("password", "only the realm pve keeps passwords here");
-    }
-    if (call.optional("password").isPresent()) {
-      users.requireRoom(SecretFile.PASSWORDS);
-    }
-    users.edit(
-        file -> {
-          if (id.equals(UserId.ROOT) || file.user(id).isPresent()) {
-            throw ApiException.failed("user '" + id + "' already exists");
-          }
-          // Tokens may be left from a user of this name whose line was deleted by hand.
-          UserFile out =
-              file.changed(file.tokensOf(id), List.of(changed(call, UserEntry.User.of(id, true))));
-          return grouped(out, id, call.list("groups"), false);
-        });
-
-    if (kept) {
-      passwords.set(id.name(), call.optional("password").orElse(null));
-    }
-    SecondFactors.forget(users, List.of(id));
-    return null;
-  }
-
-  private @Nullable Object change(Call call) {
-    UserId id = AccessParameters.user(call.path("userid"));
-    boolean append = call.flag("append", false);
-    users.edit(
-        file -> {
-          UserEntry.User user = AccessParameters.known(file, id);
-
-          UserFile out = file.with(changed(call, user));
-          if (call.optional("groups").isEmpty()) {
-            return out;
-          }
-
-          return grouped(out, id, call.list("groups"), append);
-        });
-    return null;
   }
 
   private static UserEntry.User changed(Call call, UserEntry.User user) {
@@ -210,28 +153,26 @@ public final class UserMethods implements MethodSet {
         call.optional("keys").map(Secret::of).orElse(user.keys()));
   }
 
-  private static UserFile grouped(UserFile file, UserId id, List<String> groups, boolean append) {
-    for (String name : groups) {
-      if (file.group(name).isEmpty()) {
-        throw ApiException.parameter("groups", "no such group '" + name + "'");
-      }
-    }
-    return file.withMember(id, groups, !append);
+  private @Nullable Object create(Call call) {
+    editor.create(
+        AccessParameters.user(call),
+        user -> changed(call, user),
+        call.list("groups"),
+        call.optional("password"));
+    return null;
+  }
+
+  private @Nullable Object change(Call call) {
+    editor.update(
+        AccessParameters.user(call),
+        user -> changed(call, user),
+        call.optional("groups").map(given -> call.list("groups")),
+        call.flag("append", false));
+    return null;
   }
 
   private @Nullable Object delete(Call call) {
-    UserId id = AccessParameters.user(call.path("userid"));
-    if (id.equals(UserId.ROOT)) {
-      throw ApiException.failed("root@pam cannot be deleted");
-    }
-
-    users.edit(
-        file -> {
-          var unused = AccessParameters.known(file, id);
-          return file.withoutUsers(List.of(id)).withoutHolders(file.holdersOf(List.of(id)));
-        });
-    RemovedUsers.revokeCredentials(users, List.of(id));
-
+    editor.delete(AccessParameters.user(call));
     return null;
   }
 }

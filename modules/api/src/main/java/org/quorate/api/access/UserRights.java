@@ -25,7 +25,7 @@ record UserRights(AccessStore users) {
       Permission.guarded(
           "the user's own account",
           call -> {
-            if (!call.user().equals(user(call))) {
+            if (!call.user().equals(AccessParameters.user(call))) {
               throw ApiException.denied("not your own account");
             }
           });
@@ -33,7 +33,9 @@ record UserRights(AccessStore users) {
   private static final Permission REALM =
       Permission.guarded(
           "Realm.AllocateUser on the user's realm",
-          call -> call.require("/access/realm/" + user(call).realm(), "Realm.AllocateUser"));
+          call ->
+              call.require(
+                  "/access/realm/" + AccessParameters.user(call).realm(), "Realm.AllocateUser"));
 
   /** A token sees its owner in the list of users. */
   Permission visibleUsers() {
@@ -64,7 +66,7 @@ record UserRights(AccessStore users) {
     return Permission.guarded(
         MODIFY + WHERE + " (not for root@pam)",
         call -> {
-          if (user(call).equals(UserId.ROOT)) {
+          if (AccessParameters.user(call).equals(UserId.ROOT)) {
             throw ApiException.denied("only root@pam may change root@pam");
           }
           require(call, MODIFY);
@@ -112,7 +114,7 @@ record UserRights(AccessStore users) {
 
   /** A realm sync or an edit by hand can remove a user and keep what the user was given. */
   private void inherit(Call call) {
-    UserId user = user(call);
+    UserId user = AccessParameters.user(call);
     UserFile file = users.fileOf(call.rights());
     if (file.user(user).isPresent()) {
       return; // the method refuses it
@@ -127,13 +129,9 @@ record UserRights(AccessStore users) {
   private void regroup(Call call) {
     Set<String> touched = new LinkedHashSet<>(call.list("groups"));
     if (!call.flag("append", false)) {
-      touched.addAll(users.file().groupsOf(user(call)));
+      touched.addAll(users.file().groupsOf(AccessParameters.user(call)));
     }
     touched.forEach(group -> call.require(GROUPS + "/" + group, MODIFY));
-  }
-
-  private static UserId user(Call call) {
-    return AccessParameters.user(call.variableOrParameter("userid"));
   }
 
   private boolean may(Call call, UserId user, String... privileges) {
@@ -145,7 +143,7 @@ record UserRights(AccessStore users) {
   }
 
   private void require(Call call, String... privileges) {
-    if (!may(call, user(call), privileges)) {
+    if (!may(call, AccessParameters.user(call), privileges)) {
       call.require(GROUPS, privileges);
     }
   }

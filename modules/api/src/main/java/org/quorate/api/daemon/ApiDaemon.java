@@ -16,36 +16,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.access.ldap.DirectoryRealm;
-import org.quorate.access.login.LoginLog;
-import org.quorate.access.login.PasswordConfirmation;
-import org.quorate.access.login.Realms;
+import org.quorate.access.AccessControl;
 import org.quorate.access.pam.PamRealm;
-import org.quorate.access.realm.PveRealm;
-import org.quorate.access.realm.RealmFile;
 import org.quorate.access.session.Sessions;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.syslog.SyslogLoginLog;
-import org.quorate.access.tfa.SecondFactors;
-import org.quorate.access.token.ApiTokens;
 import org.quorate.access.users.UserEntry;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Request;
-import org.quorate.api.access.AccessMethods;
-import org.quorate.api.access.AclMethods;
-import org.quorate.api.access.DomainMethods;
-import org.quorate.api.access.FactorMethods;
-import org.quorate.api.access.GroupMethods;
-import org.quorate.api.access.OpenIdMethods;
-import org.quorate.api.access.RoleMethods;
-import org.quorate.api.access.SyncJobMethods;
-import org.quorate.api.access.SyncMethods;
-import org.quorate.api.access.TokenMethods;
-import org.quorate.api.access.UserMethods;
-import org.quorate.api.access.Welcome;
+import org.quorate.api.access.AccessApi;
 import org.quorate.api.backup.BackupDefaults;
 import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.backup.BackupJobs;
@@ -148,8 +130,7 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.watchdog.Protection;
-import org.quorate.metrics.query.GuestHistory;
-import org.quorate.metrics.query.MetricExport;
+import org.quorate.metrics.Metrics;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -248,13 +229,22 @@ public final class ApiDaemon implements AutoCloseable {
     Tree tree = new Tree(settings.etcPve(), Tree.LIMIT);
     FileLocks fileLocks =
         new FileLocks(tree, settings.run().resolve("quorate"), clusterFs, cluster);
-    users = new AccessStore(tree, fileLocks::hold, clock);
+    AccessControl access =
+        AccessControl.of(
+            tree,
+            fileLocks::hold,
+            new AccessControl.Node(
+                new TicketKeyFiles(settings.etcPve()),
+                new PamRealm(settings.pamConfiguration(), settings.pamService()),
+                new SyslogLoginLog(line -> clusterLog(clusterFs, SYSLOG_INFO, line)),
+                () -> cluster.info().foreign(),
+                RestServer.Listen.REFUSAL_DELAY),
+            clock);
+    users = access.store();
+    sessions = access.sessions();
     GuestConfigs configs = new GuestConfigs(settings.etcPve());
     StorageMethods storageMethods =
         new StorageMethods(storages, settings.node(), tree, fileLocks::hold, configs::user);
-    ApiTokens tokens = new ApiTokens(users, () -> cluster.info().foreign());
-    PveRealm pve = new PveRealm(users);
-    sessions = new Sessions(new TicketKeyFiles(settings.etcPve()), users, tokens, clock);
 
     List<MethodSet> methods = new ArrayList<>();
     methods.add(new HostMethods(host, clock));
@@ -291,56 +281,28 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new TaskMethods(tasks));
     methods.add(new OperationMethods(journal, scheduler, tasks));
     methods.add(storageMethods);
-    methods.add(
-        new RrdMethods(
-            history,
-            new GuestHistory(
-                history,
-                (vmid, option) -> guests.config(vmid).get(option).orElse(""),
-                new RemoteMetrics(() -> otherMembers(cluster.info()), https))));
+
     Resources resources = new Resources(cluster, configs, users::file);
     methods.add(new ClusterMethods(cluster, resources, configs));
     ChangeMethods changes = new ChangeMethods(clock.millis());
     methods.add(changes);
-    methods.add(new PoolMethods(users, resources::members));
-    MetricMethods metrics =
-        new MetricMethods(tree, fileLocks::hold, () -> resources.of(settings.node()), clock);
-    methods.add(metrics);
-    methods.add(
-        new ExportMethods(
-            new MetricExport(
+    methods.add(new PoolMethods(users, access.pools(), resources::members));
+    Metrics metrics =
+        Metrics.of(
+            history,
+            tree,
+            fileLocks::hold,
+            new Metrics.Sources(
                 settings.node(),
-                history,
-                resources::of,
                 new RemoteMetrics(() -> otherMembers(cluster.info()), https),
-                clock)));
-    RealmFile realmFile = new RealmFile(users);
-    Realms realms =
-        new Realms(
-            new PamRealm(settings.pamConfiguration(), settings.pamService()),
-            pve,
-            new DirectoryRealm(realmFile));
-    methods.add(new DomainMethods(users, realmFile));
+                resources::of,
+                (vmid, option) -> guests.config(vmid).get(option).orElse("")),
+            clock);
+    methods.add(new RrdMethods(metrics.store(), metrics.guests()));
+    methods.add(new MetricMethods(metrics.servers()));
+    methods.add(new ExportMethods(metrics.export()));
     SectionFile jobs = new SectionFile(tree, fileLocks::hold, "jobs.cfg");
-    SyncMethods sync = new SyncMethods(realmFile, users);
-    methods.add(sync);
-    SyncJobMethods syncJobs =
-        new SyncJobMethods(jobs, sync, () -> isFirst(cluster, settings.node()), clock);
-    methods.add(syncJobs);
-    Welcome welcome = new Welcome(sessions, users, () -> clusterName(cluster));
-    LoginLog logins = new SyslogLoginLog(line -> clusterLog(clusterFs, SYSLOG_INFO, line));
-    methods.add(new OpenIdMethods(realmFile, users, sessions, welcome, logins));
-    SecondFactors factors = new SecondFactors(users, clock);
-    PasswordConfirmation confirmation =
-        new PasswordConfirmation(realms, logins, RestServer.Listen.REFUSAL_DELAY);
-    methods.add(
-        new AccessMethods(sessions, realms, pve, users, factors, logins, welcome, confirmation));
-    methods.add(new FactorMethods(users, factors, confirmation));
-    methods.add(new UserMethods(users, pve));
-    methods.add(new TokenMethods(users, tokens));
-    methods.add(new GroupMethods(users));
-    methods.add(new RoleMethods(users));
-    methods.add(new AclMethods(users));
+    methods.addAll(AccessApi.methods(access, () -> clusterName(cluster)));
     ClusterConfigMethods forming =
         new ClusterConfigMethods(
             ClusterFiles.OF_THIS_NODE,
@@ -478,7 +440,7 @@ public final class ApiDaemon implements AutoCloseable {
             guestSettings.locks(),
             nodeConfig,
             line -> clusterLog(clusterFs, SYSLOG_ERROR, line));
-    table = new MethodTable(new Reserves(tree).applyTo(methods), users);
+    table = new MethodTable(methods, users, new Reserves(tree));
     dispatcher = new Dispatcher(settings.node(), table, tasks, https, clusterFs::onBehalf);
 
     publisher =
@@ -488,7 +450,8 @@ public final class ApiDaemon implements AutoCloseable {
     localGuests.adoptWhenMounted(settings.etcPve());
     bootStart.begin(tasks);
     journal.start(scheduler);
-    syncJobs.watch(scheduler, tasks);
+    access.syncJobs().schedule(scheduler, tasks, () -> isFirst(cluster, settings.node()));
+    metrics.schedule(scheduler);
     ha.scheduleRearming(scheduler, () -> isFirst(cluster, settings.node()));
     new BackupJobs(jobs, backups, guests, settings.node(), clock).watch(scheduler, tasks);
     new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
@@ -504,7 +467,6 @@ public final class ApiDaemon implements AutoCloseable {
         List.of(
             replicationJobs.watch(),
             WitnessWatch.start(settings.etcPve(), settings.node(), clusterFs),
-            metrics.start(),
             Thread.ofVirtual().name("network").start(reload::resume));
     watch =
         clusterFs.watch(

@@ -1,18 +1,11 @@
 package org.quorate.api.metrics;
 
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -21,52 +14,22 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
-import org.quorate.metrics.push.Measurement;
-import org.quorate.metrics.push.MetricServer;
-import org.quorate.model.Quoted;
+import org.quorate.metrics.push.MetricServers;
 import org.quorate.model.Secret;
-import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
-import org.quorate.model.tls.HostClient;
-import org.quorate.model.tree.FileLock;
-import org.quorate.model.tree.SectionFile;
-import org.quorate.model.tree.Tree;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** {@code /cluster/metrics/server}: who is told the figures of every node, and the telling. */
+/** {@code /cluster/metrics/server}: the servers to which every node sends its metrics. */
 public final class MetricMethods implements MethodSet {
-  private static final Logger LOG = LoggerFactory.getLogger(MetricMethods.class);
-  private static final String FILE = "status.cfg";
   private static final String ALL = "/cluster/metrics/server";
   private static final String ONE = ALL + "/{id}";
   private static final Permission MAY_LOOK = Permission.on("/", "Sys.Audit");
   private static final Permission MAY_CHANGE = Permission.on("/", "Sys.Modify");
   private static final Type WORD = Type.matching("[^\\p{Cntrl}]{0,256}");
-  private static final Set<String> TYPES = Set.of(MetricServer.INFLUX, MetricServer.GRAPHITE);
 
-  /** As often as Proxmox VE tells. */
-  private static final Duration EVERY = Duration.ofSeconds(10);
+  private final MetricServers servers;
 
-  private final Tree tree;
-  private final FileLock lock;
-  private final SectionFile file;
-  private final Supplier<List<Map<String, Object>>> rows;
-  private final InstantSource clock;
-
-  /** Servers that did not take the last figures; only the sending thread uses it. */
-  private final Map<String, String> failing = new HashMap<>();
-
-  /**
-   * @param rows this node's part of {@code /cluster/resources}
-   */
-  public MetricMethods(
-      Tree tree, FileLock lock, Supplier<List<Map<String, Object>>> rows, InstantSource clock) {
-    this.tree = tree;
-    this.lock = lock;
-    this.file = new SectionFile(tree, lock, FILE);
-    this.rows = rows;
-    this.clock = clock;
+  public MetricMethods(MetricServers servers) {
+    this.servers = servers;
   }
 
   @Override
@@ -78,18 +41,14 @@ public final class MetricMethods implements MethodSet {
             "The servers that are told the nodes' figures.",
             Parameters.none(),
             MAY_LOOK,
-            call ->
-                file.read().sections().stream()
-                    .filter(one -> TYPES.contains(one.type()))
-                    .map(one -> row(call, one))
-                    .toList()),
+            call -> servers.all().stream().map(one -> row(call, one)).toList()),
         new Method(
             Verb.GET,
             ONE,
             "A server that is told the nodes' figures.",
             Parameters.none(),
             MAY_LOOK,
-            call -> row(call, server(call.path("id")))),
+            call -> row(call, servers.get(call.path("id")))),
         new Method(
             Verb.POST,
             ONE,
@@ -160,7 +119,7 @@ public final class MetricMethods implements MethodSet {
         new LinkedHashMap<>(OptionView.METRIC_SERVER.shown(call, server.properties()));
     row.put("id", server.id());
     row.put("type", server.type());
-    row.put("disable", isTold(server) ? 0 : 1);
+    row.put("disable", MetricServers.isEnabled(server) ? 0 : 1);
     server
         .get("port")
         .filter(p -> p.matches("[0-9]{1,5}"))
@@ -169,145 +128,28 @@ public final class MetricMethods implements MethodSet {
     return row;
   }
 
-  /** One whose {@code disable} cannot be read is told nothing. */
-  private static boolean isTold(Section server) {
-    return !Flag.parse(server.get("disable").orElse("0")).orElse(true);
-  }
-
-  private Section server(String id) throws IOException {
-    return file.read()
-        .section(id)
-        .filter(one -> TYPES.contains(one.type()))
-        .orElseThrow(() -> ApiException.failed("no such metric server '" + Quoted.of(id) + "'"));
-  }
-
   private @Nullable Object create(Call call) {
-    Section server = changed(Section.of(call.string("type"), name(call)), call);
-    file.edit(
-        Optional.empty(),
-        config -> {
-          if (config.section(server.id()).isPresent()) {
-            throw ApiException.failed("metric server '" + server.id() + "' already exists");
-          }
-          return config.with(server);
-        });
-    keepToken(server.id(), call.optional("token"));
+    servers.create(call.path("id"), call.string("type"), settings(call));
     return null;
   }
 
   private @Nullable Object change(Call call) throws IOException {
-    String id = server(call.path("id")).id();
-    file.edit(
-        call.optional("digest"),
-        config -> config.with(changed(config.section(id).orElseThrow(), call)));
-    keepToken(id, call.optional("token"));
+    servers.update(call.path("id"), settings(call), call.optional("digest"));
     return null;
-  }
-
-  /** It names a file, too. */
-  private static String name(Call call) {
-    String id = call.path("id");
-    if (!id.matches("[A-Za-z][A-Za-z0-9_-]{1,63}")) {
-      throw ApiException.parameter("id", "use letters, digits, '-' and '_'");
-    }
-    return id;
-  }
-
-  private static Section changed(Section before, Call call) {
-    Section out = before;
-    for (Map.Entry<String, String> one : call.all().entrySet()) {
-      if (!Set.of("type", "id", "token", "delete", "digest").contains(one.getKey())) {
-        out =
-            one.getValue().isBlank()
-                ? out.without(one.getKey())
-                : out.with(
-                    one.getKey(),
-                    OptionView.METRIC_SERVER.toStore(
-                        one.getKey(), one.getValue(), before.get(one.getKey())));
-      }
-    }
-    for (String key : call.list("delete")) {
-      out = out.without(key);
-    }
-    for (String key : List.of("server", "port")) {
-      if (out.get(key).isEmpty()) {
-        throw ApiException.parameter(key, "a metric server needs this");
-      }
-    }
-    return out;
-  }
-
-  private static String secret(String id) {
-    return "priv/metricserver/" + id + ".pw";
-  }
-
-  private void keepToken(String id, Optional<String> token) {
-    token.ifPresent(
-        text ->
-            lock.edit(
-                FILE,
-                () -> {
-                  tree.directories("priv/metricserver");
-                  tree.write(secret(id), text + "\n");
-                }));
   }
 
   private @Nullable Object delete(Call call) throws IOException {
-    String id = server(call.path("id")).id();
-    file.edit(Optional.empty(), config -> config.without(id));
-    if (tree.read(secret(id)).isPresent()) {
-      keepToken(id, Optional.of(""));
-    }
+    servers.delete(call.path("id"));
     return null;
   }
 
-  /** Tells all servers until interrupted. */
-  public Thread start() {
-    return Thread.ofVirtual()
-        .name("metrics")
-        .start(
-            () -> {
-              HostClient http = new HostClient(EVERY);
-              try {
-                while (true) {
-                  Thread.sleep(EVERY);
-                  tellAll(http);
-                }
-              } catch (InterruptedException ending) {
-                Thread.currentThread().interrupt();
-              }
-            });
-  }
-
-  /** One server that is away costs the others nothing but its time-out. */
-  void tellAll(Supplier<HttpClient> http) throws InterruptedException {
-    List<Section> servers;
-    List<Measurement> figures;
-    try {
-      servers =
-          file.read().sections().stream()
-              .filter(one -> TYPES.contains(one.type()) && isTold(one))
-              .toList();
-      figures = servers.isEmpty() ? List.of() : Measurement.of(rows.get());
-    } catch (IOException | RuntimeException notNow) {
-      LOG.debug("no figures are told: {}", notNow.getMessage());
-      return;
-    }
-    for (Section server : servers) {
-      String problem = "";
-      try {
-        Secret token = Secret.of(tree.read(secret(server.id())).orElse("").strip());
-        new MetricServer(server, token).tell(figures, clock.instant().getEpochSecond(), http);
-      } catch (IOException | RuntimeException failed) {
-        problem = String.valueOf(failed.getMessage());
-      }
-      if (!problem.equals(failing.getOrDefault(server.id(), ""))) {
-        LOG.warn(
-            "metric server '{}' {}",
-            server.id(),
-            problem.isEmpty() ? "takes figures again" : "does not take figures: " + problem);
-      }
-      failing.put(server.id(), problem);
-    }
+  private static MetricServers.Settings settings(Call call) {
+    Map<String, String> options = new LinkedHashMap<>(call.all());
+    options.keySet().removeAll(Set.of("type", "id", "token", "delete", "digest"));
+    return new MetricServers.Settings(
+        options,
+        call.list("delete"),
+        call.optional("token").map(Secret::of),
+        OptionView.METRIC_SERVER::toStore);
   }
 }

@@ -4,22 +4,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
-import org.quorate.access.users.UserFile;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 
@@ -38,13 +33,16 @@ public final class PoolMethods implements MethodSet {
   private static final Type COMMENT = Type.text(4096);
 
   private final AccessStore users;
+  private final PoolEditor editor;
   private final Function<Call, List<Map<String, Object>>> resources;
 
   /**
    * @param resources the rows of guests and storages that a caller sees
    */
-  public PoolMethods(AccessStore users, Function<Call, List<Map<String, Object>>> resources) {
+  public PoolMethods(
+      AccessStore users, PoolEditor editor, Function<Call, List<Map<String, Object>>> resources) {
     this.users = users;
+    this.editor = editor;
     this.resources = resources;
   }
 
@@ -93,7 +91,7 @@ public final class PoolMethods implements MethodSet {
             "A pool and its members.",
             Parameters.builder().optional("type", members, "Only members of this kind").build(),
             PoolRights.READ,
-            call -> whole(call, pool(users.file(), name(call)))),
+            call -> whole(call, editor.get(name(call)))),
         new Method(
             Verb.PUT,
             POOL,
@@ -128,21 +126,11 @@ public final class PoolMethods implements MethodSet {
     return call.optional("poolid").orElseGet(() -> call.path("poolid"));
   }
 
-  private static UserEntry.Pool pool(UserFile file, String name) {
-    return file.all(UserEntry.Pool.class).stream()
-        .filter(pool -> pool.name().equals(name))
-        .findFirst()
-        .orElseThrow(() -> ApiException.failed("pool '" + Quoted.of(name) + "' does not exist"));
-  }
-
   private Object list(Call call) {
-    UserFile file = users.file();
     if (call.optional("poolid").isPresent()) {
-      String name = name(call);
-
-      return List.of(whole(call, pool(file, name)));
+      return List.of(whole(call, editor.get(name(call))));
     }
-    return file.all(UserEntry.Pool.class).stream().map(PoolMethods::row).toList();
+    return users.file().all(UserEntry.Pool.class).stream().map(PoolMethods::row).toList();
   }
 
   private static Map<String, Object> row(UserEntry.Pool pool) {
@@ -172,94 +160,24 @@ public final class PoolMethods implements MethodSet {
   }
 
   private @Nullable Object create(Call call) {
-    String name = name(call);
-    users.edit(
-        file -> {
-          if (file.all(UserEntry.Pool.class).stream().anyMatch(p -> p.name().equals(name))) {
-            throw ApiException.failed("pool '" + name + "' already exists");
-          }
-          int parent = name.lastIndexOf('/');
-          if (parent > 0) {
-            var unused = pool(file, name.substring(0, parent));
-          }
-          String comment = call.optional("comment").orElse("");
-          return file.with(new UserEntry.Pool(name, comment, Set.of(), Set.of()));
-        });
+    editor.create(name(call), call.optional("comment").orElse(""));
     return null;
   }
 
   private @Nullable Object change(Call call) {
-    String name = name(call);
-    List<String> guests = call.list("vms").stream().map(id -> VmId.parse(id).toString()).toList();
-    List<String> storages =
-        call.list("storage").stream().map(id -> new StorageId(id).value()).toList();
-
-    boolean out = call.flag("delete", false);
-    users.edit(
-        file -> {
-          UserEntry.Pool pool = pool(file, name);
-          UserFile others = out ? file : freed(call, file, name, guests);
-          return others.with(
-              new UserEntry.Pool(
-                  name,
-                  call.optional("comment").orElse(pool.comment()),
-                  changed(pool.guests(), guests, out, "VM", name),
-                  changed(pool.storages(), storages, out, "storage", name)));
-        });
+    editor.update(
+        name(call),
+        new PoolEditor.Change(
+            call.optional("comment"),
+            call.list("vms").stream().map(VmId::parse).toList(),
+            call.list("storage").stream().map(StorageId::new).toList(),
+            call.flag("delete", false),
+            call.flag("allow-move", false)));
     return null;
   }
 
-  /** A guest is in one pool at most. */
-  private static UserFile freed(Call call, UserFile file, String name, List<String> guests) {
-    UserFile left = file;
-    for (UserEntry.Pool other : file.all(UserEntry.Pool.class)) {
-      Set<String> kept = new TreeSet<>(other.guests());
-      if (other.name().equals(name) || !kept.removeAll(guests)) {
-        continue;
-      }
-      if (!call.flag("allow-move", false)) {
-        Set<String> taken = new TreeSet<>(other.guests());
-        taken.removeAll(kept);
-        throw ApiException.failed(
-            "VM "
-                + String.join(", ", taken)
-                + " is in pool '"
-                + other.name()
-                + "': allow-move=1 takes it from there");
-      }
-
-      left = left.with(new UserEntry.Pool(other.name(), other.comment(), kept, other.storages()));
-    }
-    return left;
-  }
-
-  private static Set<String> changed(
-      Set<String> before, List<String> named, boolean out, String what, String pool) {
-    Set<String> after = new TreeSet<>(before);
-    for (String one : named) {
-      if (out && !after.remove(one)) {
-        throw new InvalidInput(what + " " + one + " is not in pool '" + pool + "'");
-      }
-      if (!out) {
-        after.add(one);
-      }
-    }
-    return after;
-  }
-
   private @Nullable Object delete(Call call) {
-    String name = name(call);
-    users.edit(
-        file -> {
-          UserEntry.Pool pool = pool(file, name);
-          boolean parent =
-              file.all(UserEntry.Pool.class).stream()
-                  .anyMatch(other -> other.name().startsWith(name + "/"));
-          if (parent || !pool.guests().isEmpty() || !pool.storages().isEmpty()) {
-            throw ApiException.failed("pool '" + name + "' is not empty");
-          }
-          return file.without(pool).withoutObject("/pool/" + name);
-        });
+    editor.delete(name(call));
     return null;
   }
 }

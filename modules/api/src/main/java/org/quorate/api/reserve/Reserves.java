@@ -1,18 +1,17 @@
 package org.quorate.api.reserve;
 
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
-import org.quorate.api.MethodSet;
+import org.quorate.api.Quotas;
 import org.quorate.api.Verb;
 import org.quorate.api.reserve.statvfs.Space;
 import org.quorate.model.tree.FileReserve;
 import org.quorate.model.tree.Tree;
 
 /** Applies {@link FileReserve} and {@link TreeReserve} to every method that changes something. */
-public final class Reserves {
+public final class Reserves implements Quotas {
   private static final String POOLS_FILE = "user.cfg";
 
   /** Reads the free space of /etc/pve. */
@@ -33,27 +32,13 @@ public final class Reserves {
     this.meter = meter;
   }
 
-  /** The same methods, for the method table. */
-  public List<MethodSet> applyTo(List<? extends MethodSet> sets) {
-    return sets.stream()
-        .<MethodSet>map(set -> () -> set.methods().stream().map(this::limited).toList())
-        .toList();
-  }
-
-  private Method limited(Method method) {
+  @Override
+  public @Nullable Object answer(Method method, Call call) throws Exception {
     if (method.verb() == Verb.GET) {
-      return method;
+      return method.handler().answer(call);
     }
-    return new Method(
-        method.verb(),
-        method.path(),
-        method.description(),
-        method.parameters(),
-        method.permission(),
-        method.target(),
-        call ->
-            FileReserve.<@Nullable Object>call(
-                isLimited(method, call), () -> answer(method, call)));
+    return FileReserve.<@Nullable Object>call(
+        isLimited(method, call), () -> withFreeSpace(method, call));
   }
 
   /** Whether the caller may use the reserve of shared files. */
@@ -66,7 +51,7 @@ public final class Reserves {
     return method.verb() != Verb.DELETE && !isAdministrator(call);
   }
 
-  private @Nullable Object answer(Method method, Call call) throws Exception {
+  private @Nullable Object withFreeSpace(Method method, Call call) throws Exception {
     if (TreeReserve.applies(method, call)) {
       TreeReserve.require(meter.read());
       // A new guest joins its pool last, when a refusal would leave it without an owner.

@@ -7,27 +7,20 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.access.AccessControl;
 import org.quorate.access.ldap.DirectoryListing;
-import org.quorate.access.ldap.DirectoryRealm;
 import org.quorate.access.ldap.RealmSync;
 import org.quorate.access.ldap.SyncOptions;
-import org.quorate.access.login.PasswordConfirmation;
-import org.quorate.access.login.Realms;
-import org.quorate.access.realm.PveRealm;
-import org.quorate.access.realm.RealmFile;
 import org.quorate.access.store.AccessStore;
-import org.quorate.access.syslog.SyslogLoginLog;
-import org.quorate.access.tfa.SecondFactors;
 import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
@@ -87,24 +80,9 @@ class ManyUsersTest {
     Files.createDirectories(etcPve.resolve("priv"));
     Files.writeString(etcPve.resolve("priv/quorate-tfa.json"), factors.toString());
     try (Tree tree = new Tree(etcPve, Tree.LIMIT)) {
-      AccessStore users =
-          new AccessStore(tree, (file, edit) -> edit.call(), InstantSource.system());
-      PveRealm pve = new PveRealm(users);
-      MethodTable table =
-          new MethodTable(
-              List.of(
-                  new UserMethods(users, pve),
-                  new FactorMethods(
-                      users,
-                      new SecondFactors(users, InstantSource.system()),
-                      new PasswordConfirmation(
-                          new Realms(pve, pve, new DirectoryRealm(new RealmFile(users))),
-                          new SyslogLoginLog(line -> {}),
-                          Duration.ZERO)),
-                  new GroupMethods(users),
-                  new RoleMethods(users),
-                  new AclMethods(users)),
-              users);
+      AccessControl access = TestAccess.withoutLogins(tree, (file, edit) -> edit.call());
+      AccessStore users = access.store();
+      MethodTable table = new MethodTable(AccessApi.methods(access, Optional::empty), users);
       var file = users.file();
       ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
       // Of all threads, because files are read on threads of their own.

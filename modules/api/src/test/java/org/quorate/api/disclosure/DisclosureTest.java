@@ -47,6 +47,7 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.metrics.push.MetricServers;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -184,7 +185,7 @@ class DisclosureTest {
             new ConfigNotices(new HaFiles(tree)),
             new StorageMethods(
                 storages, NODE, tree, (file, edit) -> edit.call(), volume -> Optional.empty()),
-            new MetricMethods(tree, (file, edit) -> edit.call(), List::of, InstantSource.system()),
+            new MetricMethods(new MetricServers(tree, (file, edit) -> edit.call())),
             new CephMethods(
                 new Place(NODE, pve, root, cephFile, argv -> cephSettings), storageFile),
             new BackupMethods(backups, storages, NODE),

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
+import org.quorate.metrics.push.MetricSender;
+import org.quorate.metrics.push.MetricServers;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 
@@ -43,23 +45,20 @@ class MetricMethodsTest {
           Map.of("type", "qemu", "node", "node1", "vmid", 100, "name", "web, 1", "cpu", 0.25));
 
   @TempDir private Path directory;
-  private MetricMethods metrics;
+  private MetricSender sender;
   private MethodTable table;
 
   @BeforeEach
   void start() {
-    metrics =
-        new MetricMethods(
-            new Tree(directory, Tree.LIMIT),
-            (file, edit) -> edit.call(),
-            () -> ROWS,
-            () -> Instant.ofEpochSecond(1_790_000_000L));
-    table = new MethodTable(List.of(metrics));
+    MetricServers servers =
+        new MetricServers(new Tree(directory, Tree.LIMIT), (file, edit) -> edit.call());
+    sender = new MetricSender(servers, () -> ROWS, () -> Instant.ofEpochSecond(1_790_000_000L));
+    table = new MethodTable(List.of(new MetricMethods(servers)));
   }
 
   private void tell() throws InterruptedException {
     try (HttpClient http = HttpClient.newHttpClient()) {
-      metrics.tellAll(() -> http);
+      sender.sendAll(() -> http);
     }
   }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
@@ -45,7 +46,7 @@ class PoolsAndOptionsTest {
     table =
         new MethodTable(
             List.of(
-                new PoolMethods(users, call -> there),
+                new PoolMethods(users, new PoolEditor(users), call -> there),
                 new OptionMethods(tree, (file, edit) -> edit.call())));
   }
 

@@ -86,8 +86,9 @@ class TreeReserveTest {
       MethodSet all = () -> methods;
       MethodTable table =
           new MethodTable(
-              new Reserves(tree, () -> space).applyTo(List.of(all)),
-              who -> Optional.of((on, privilege) -> true));
+              List.of(all),
+              who -> Optional.of((on, privilege) -> true),
+              new Reserves(tree, () -> space));
       return table.answer(
           table.find(verb, "/nodes/node1/qemu" + path),
           new Caller(UserId.parse(user), "127.0.0.1", null, null, false),

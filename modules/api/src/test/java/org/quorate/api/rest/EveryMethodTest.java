@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.api.AnyCalls;
 import org.quorate.api.ApiException;
@@ -62,6 +63,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.metrics.push.MetricServers;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.SectionFile;
@@ -125,7 +127,7 @@ class EveryMethodTest {
             new BackupJobMethods(
                 new SectionFile(tree, (file, edit) -> edit.call(), "jobs.cfg"),
                 InstantSource.system()),
-            new MetricMethods(tree, (file, edit) -> edit.call(), List::of, InstantSource.system()),
+            new MetricMethods(new MetricServers(tree, (file, edit) -> edit.call())),
             new OptionMethods(tree, (file, edit) -> edit.call()),
             new CephMethods(ceph, StorageMethods.storageFile(tree, (file, edit) -> edit.call())),
             new CertificateMethods(
@@ -139,7 +141,7 @@ class EveryMethodTest {
                 devices,
                 new NodeName("node1"),
                 (other, request) -> List.of()),
-            new PoolMethods(users, resources::members),
+            new PoolMethods(users, new PoolEditor(users), resources::members),
             new TicketMethods(new Consoles(System::nanoTime), (user, path) -> Set.of("VM.Console")),
             new ClusterBulkMethods(
                 () -> new TreeMap<>(Map.of(new VmId(100), new NodeName("node1"))), request -> null),

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -74,7 +75,7 @@ class SharedFilesTest {
             etcPve,
             directory,
             inTask,
-            new PoolMethods(users, call -> List.of()),
+            new PoolMethods(users, new PoolEditor(users), call -> List.of()),
             new MappingMethods(
                 tree, lock, HostDevices.HERE, new NodeName("one"), (peer, request) -> null),
             new ReplicationMethods(

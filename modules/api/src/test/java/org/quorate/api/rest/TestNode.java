@@ -12,33 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.quorate.access.ldap.DirectoryRealm;
+import org.quorate.access.AccessControl;
 import org.quorate.access.login.LoginLog;
-import org.quorate.access.login.PasswordConfirmation;
-import org.quorate.access.login.Realms;
 import org.quorate.access.realm.PasswordCheck;
-import org.quorate.access.realm.PveRealm;
-import org.quorate.access.realm.RealmFile;
 import org.quorate.access.session.Sessions;
-import org.quorate.access.store.AccessStore;
-import org.quorate.access.tfa.SecondFactors;
-import org.quorate.access.token.ApiTokens;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.OnBehalf;
-import org.quorate.api.access.AccessMethods;
-import org.quorate.api.access.AclMethods;
-import org.quorate.api.access.DomainMethods;
-import org.quorate.api.access.FactorMethods;
-import org.quorate.api.access.GroupMethods;
-import org.quorate.api.access.OpenIdMethods;
-import org.quorate.api.access.RoleMethods;
-import org.quorate.api.access.SyncJobMethods;
-import org.quorate.api.access.SyncMethods;
-import org.quorate.api.access.TokenMethods;
-import org.quorate.api.access.UserMethods;
-import org.quorate.api.access.Welcome;
+import org.quorate.api.access.AccessApi;
 import org.quorate.api.console.Consoles;
 import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.forward.HttpsNodes;
@@ -52,7 +34,6 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.tls.TicketKeys;
-import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.TaskList;
 import org.quorate.operations.tasks.TaskScope;
@@ -91,39 +72,20 @@ public final class TestNode implements AutoCloseable {
     keys.ensure(name, List.of("127.0.0.1"), Instant.now());
     tls = NodeTls.load(keys, name);
     TicketKeys ticketKeys = keys.ticketKeys();
-    AccessStore users =
-        new AccessStore(
-            new Tree(etcPve, Tree.LIMIT), (file, edit) -> edit.call(), InstantSource.system());
-    ApiTokens apiTokens = new ApiTokens(users, () -> foreign);
-    PveRealm pve = new PveRealm(users);
-    sessions = new Sessions(() -> ticketKeys, users, apiTokens, InstantSource.system());
+    Tree tree = new Tree(etcPve, Tree.LIMIT);
+    AccessControl access =
+        AccessControl.of(
+            tree,
+            (file, edit) -> edit.call(),
+            new AccessControl.Node(
+                () -> ticketKeys, TestNode::check, new Log(), () -> foreign, refusalDelay),
+            InstantSource.system());
+    sessions = access.sessions();
     tasks =
         TaskList.open(name, logs.resolve(node), InstantSource.system(), () -> {}, TaskScope.NONE);
     others = new HttpsNodes(tls, peer -> Optional.ofNullable(peers.get(peer)));
     List<MethodSet> sets = new ArrayList<>(List.of(more));
-    RealmFile realmFile = new RealmFile(users);
-    Realms realms = new Realms(TestNode::check, pve, new DirectoryRealm(realmFile));
-    sets.add(new DomainMethods(users, realmFile));
-    Welcome welcome = new Welcome(sessions, users, () -> Optional.of("demo"));
-    SecondFactors factors = new SecondFactors(users, InstantSource.system());
-    PasswordConfirmation confirmation = new PasswordConfirmation(realms, new Log(), refusalDelay);
-    sets.add(
-        new AccessMethods(sessions, realms, pve, users, factors, new Log(), welcome, confirmation));
-    sets.add(new OpenIdMethods(realmFile, users, sessions, welcome, new Log()));
-    SyncMethods sync = new SyncMethods(realmFile, users);
-    sets.add(sync);
-    sets.add(
-        new SyncJobMethods(
-            new SectionFile(new Tree(etcPve, Tree.LIMIT), (file, edit) -> edit.call(), "jobs.cfg"),
-            sync,
-            () -> true,
-            InstantSource.system()));
-    sets.add(new FactorMethods(users, factors, confirmation));
-    sets.add(new UserMethods(users, pve));
-    sets.add(new TokenMethods(users, apiTokens));
-    sets.add(new GroupMethods(users));
-    sets.add(new RoleMethods(users));
-    sets.add(new AclMethods(users));
+    sets.addAll(AccessApi.methods(access, () -> Optional.of("demo")));
     sets.add(new TaskMethods(tasks));
     Guests none =
         new Guests(
@@ -131,7 +93,7 @@ public final class TestNode implements AutoCloseable {
             new Storages(etcPve.resolve("storage.cfg"), name));
     sets.add(new ConsoleMethods(none, consoles));
     sets.add(new ShellMethods(consoles));
-    table = new MethodTable(new Reserves(new Tree(etcPve, Tree.LIMIT)).applyTo(sets), users);
+    table = new MethodTable(sets, access.store(), new Reserves(tree));
     Dispatcher dispatcher = new Dispatcher(name, table, tasks, others, OnBehalf.NOBODY);
     server =
         RestServer.start(

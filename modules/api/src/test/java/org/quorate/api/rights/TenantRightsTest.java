@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.access.realm.PveRealm;
+import org.quorate.access.AccessControl;
+import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
@@ -27,10 +27,8 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.NotManaged;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
-import org.quorate.api.access.AclMethods;
-import org.quorate.api.access.GroupMethods;
-import org.quorate.api.access.RoleMethods;
-import org.quorate.api.access.UserMethods;
+import org.quorate.api.access.AccessApi;
+import org.quorate.api.access.TestAccess;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.backup.BackupRun;
 import org.quorate.api.pools.PoolMethods;
@@ -85,7 +83,8 @@ class TenantRightsTest {
         """);
     Tree tree = new Tree(pve, Tree.LIMIT);
     FileLock lock = (file, edit) -> edit.call();
-    AccessStore users = new AccessStore(tree, lock, InstantSource.system());
+    AccessControl access = TestAccess.withoutLogins(tree, lock);
+    AccessStore users = access.store();
     Storages storages = new Storages(pve.resolve("storage.cfg"), NODE);
     Guests guests = new Guests(GuestSettings.of(NODE, pve, dir.resolve("run")), storages);
     BackupRun backups =
@@ -98,11 +97,11 @@ class TenantRightsTest {
                     guests, new NotManaged(), sid -> true, () -> "", new GuestTraces(tree, lock)),
                 new StorageMethods(storages, NODE, tree, lock, v -> Optional.empty()),
                 new BackupMethods(backups, storages, NODE),
-                new PoolMethods(users, call -> List.of()),
-                new AclMethods(users),
-                new GroupMethods(users),
-                new RoleMethods(users),
-                new UserMethods(users, new PveRealm(users))),
+                new PoolMethods(users, new PoolEditor(users), call -> List.of()),
+                () ->
+                    AccessApi.methods(access, Optional::empty).stream()
+                        .flatMap(set -> set.methods().stream())
+                        .toList()),
             users);
     call(ANNA, "POST /qemu vmid=110 pool=anna scsi0=local:0.01 net0=virtio,bridge=vmbr0,tag=10");
   }

@@ -33,7 +33,7 @@ public record MetricServer(Section settings, Secret token) {
   private static final int BODY = 25_000_000;
 
   /** Sends all figures; what is sent by UDP may get lost. */
-  public void tell(List<Measurement> figures, long seconds, Supplier<HttpClient> http)
+  public void send(List<Measurement> figures, long seconds, Supplier<HttpClient> http)
       throws IOException, InterruptedException {
     boolean influx = settings.type().equals(INFLUX);
     String root = settings.get("path").orElse("proxmox");

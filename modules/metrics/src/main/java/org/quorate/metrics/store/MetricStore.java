@@ -20,6 +20,7 @@ import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,13 +53,11 @@ public final class MetricStore implements AutoCloseable {
   private final Living living;
   private final InstantSource clock;
   private final Map<String, Series> all = new ConcurrentHashMap<>();
-  private final Thread writer;
 
   private MetricStore(Path directory, Living living, InstantSource clock) {
     this.directory = directory;
     this.living = living;
     this.clock = clock;
-    writer = Thread.ofPlatform().daemon().name("figures").unstarted(this::keepWriting);
   }
 
   /**
@@ -67,9 +66,21 @@ public final class MetricStore implements AutoCloseable {
    * @param directory /var/lib/quorate/rrd
    */
   public static MetricStore open(Path directory, Living living, InstantSource clock) {
-    MetricStore history = new MetricStore(directory, living, clock);
-    history.writer.start();
-    return history;
+    return new MetricStore(directory, living, clock);
+  }
+
+  /**
+   * Periodically writes the samples to disk and removes old files; {@link #close} writes the rest.
+   */
+  public void schedule(Scheduler scheduler) {
+    scheduler.after(
+        "metric-store",
+        PERIOD,
+        PERIOD,
+        () -> {
+          all.values().forEach(series -> write(series::write));
+          clean();
+        });
   }
 
   /** Takes a sample of the node, as {@link Kind#NODE} names its figures. */
@@ -164,18 +175,6 @@ public final class MetricStore implements AutoCloseable {
     return whole ? (Number) (long) value : (Number) value;
   }
 
-  private void keepWriting() {
-    try {
-      while (true) {
-        Thread.sleep(PERIOD);
-        all.values().forEach(kept -> write(kept::write));
-        clean();
-      }
-    } catch (InterruptedException closed) {
-      // close() writes the rest.
-    }
-  }
-
   private void clean() {
     try {
       removeOld();
@@ -218,7 +217,7 @@ public final class MetricStore implements AutoCloseable {
 
   @Override
   public void close() {
-    writer.interrupt();
+
     all.values().forEach(kept -> write(kept::end));
   }
 }

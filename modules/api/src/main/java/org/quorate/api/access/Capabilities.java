@@ -1,4 +1,4 @@
-package org.quorate.access.login;
+package org.quorate.api.access;
 
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,0 +1,149 @@
+package org.quorate.access.ldap;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.quorate.model.CalendarEvent;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+import org.quorate.model.config.Section;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.operations.schedule.JobSchedule;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.Tasks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The realm sync jobs of {@code jobs.cfg}: their editing and their scheduled runs. */
+public final class SyncJobs {
+  private static final Logger LOG = LoggerFactory.getLogger(SyncJobs.class);
+  private static final String TYPE = "realm-sync";
+
+  private final SectionFile file;
+  private final RealmSynchronizer sync;
+  private final InstantSource clock;
+
+  public SyncJobs(SectionFile file, RealmSynchronizer sync, InstantSource clock) {
+    this.file = file;
+    this.sync = sync;
+    this.clock = clock;
+  }
+
+  public List<Section> all() throws IOException {
+    return file.read().sections().stream().filter(job -> job.type().equals(TYPE)).toList();
+  }
+
+  /** When the job runs next; empty when it is disabled or its schedule has no further time. */
+  public Optional<Instant> nextRun(Section job) {
+    return JobSchedule.next(job, now())
+        .map(time -> time.atZone(ZoneId.systemDefault()).toInstant());
+  }
+
+  /** The job; refuses an unknown ID. */
+  public Section get(String id) throws IOException {
+    return file.read()
+        .section(id)
+        .filter(job -> job.type().equals(TYPE))
+        .orElseThrow(() -> new Refused("No such job '" + Quoted.of(id) + "'"));
+  }
+
+  public void create(String id, Map<String, String> options) {
+    Section job = changed(Section.of(TYPE, id), options, List.of());
+    file.edit(
+        Optional.empty(),
+        config -> {
+          if (config.section(job.id()).isPresent()) {
+            throw new Refused("Job '" + job.id() + "' already exists");
+          }
+          return config.with(job);
+        });
+  }
+
+  /** Sets options of a job and removes others. A blank value also removes its option. */
+  public void update(String name, Map<String, String> options, List<String> removed)
+      throws IOException {
+    String id = get(name).id();
+    file.edit(
+        Optional.empty(),
+        config ->
+            config.with(
+                changed(
+                    config.section(id).orElseThrow(() -> new Refused("No such job '" + id + "'")),
+                    options,
+                    removed)));
+  }
+
+  /** Refuses a job that could not run. */
+  private Section changed(Section before, Map<String, String> options, List<String> removed) {
+    Section job = before;
+    for (Map.Entry<String, String> given : options.entrySet()) {
+
+      job =
+          given.getValue().isBlank()
+              ? job.without(given.getKey())
+              : job.with(given.getKey(), given.getValue());
+    }
+    for (String key : removed) {
+      job = job.without(key);
+    }
+    String realm = job.get("realm").orElse("");
+
+    var runs = CalendarEvent.parse(job.get("schedule").orElse(""));
+    var valid = SyncOptions.of(sync.directory(realm), job.properties());
+    return job;
+  }
+
+  public void delete(String name) throws IOException {
+    String id = get(name).id();
+    file.edit(Optional.empty(), config -> config.without(id));
+  }
+
+  /**
+   * Starts each job as a task when it is due.
+   *
+   * @param mine whether it is this node that runs them now; one suffices
+   */
+  public void schedule(Scheduler scheduler, Tasks tasks, BooleanSupplier mine) {
+    JobSchedule.watch(scheduler, "realm-sync-jobs", now(), seen -> startDue(seen, tasks, mine));
+  }
+
+  private LocalDateTime startDue(LocalDateTime seen, Tasks tasks, BooleanSupplier mine) {
+    LocalDateTime now = now();
+    try {
+      if (!mine.getAsBoolean()) {
+        return seen; // should that node fail, this one catches up
+      }
+      for (Section job : JobSchedule.due(file.read(), TYPE, seen, now)) {
+        String realm = job.get("realm").orElse("");
+        var started =
+            tasks.start(
+                RealmSynchronizer.TASK_TYPE,
+                realm,
+                UserId.ROOT,
+                log ->
+                    sync.sync(
+                        realm,
+                        SyncOptions.of(sync.directory(realm), job.properties()),
+                        false,
+                        log));
+        LOG.info("job '{}' runs as {}", job.id(), started);
+      }
+      return now;
+    } catch (IOException | RuntimeException again) {
+      LOG.warn("jobs that copy directories wait: {}", again.getMessage());
+      return seen;
+    }
+  }
+
+  private LocalDateTime now() {
+    Instant now = clock.instant();
+    return LocalDateTime.ofInstant(now, ZoneId.systemDefault());
+  }
+}

@@ -1,0 +1,135 @@
+package org.quorate.access.pool;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+
+/** Creates, changes and deletes pools. */
+public final class PoolEditor {
+
+  private final AccessStore users;
+
+  public PoolEditor(AccessStore users) {
+    this.users = users;
+  }
+
+  /**
+   * A change of a pool.
+   *
+   * @param comment empty keeps the present one
+   * @param remove the guests and storages leave the pool instead of joining it
+   * @param allowMove a guest may be taken out of another pool
+   */
+  public record Change(
+      Optional<String> comment,
+      List<VmId> guests,
+      List<StorageId> storages,
+      boolean remove,
+      boolean allowMove) {}
+
+  /** The pool; refuses an unknown name. */
+  public UserEntry.Pool get(String name) {
+    return pool(users.file(), name);
+  }
+
+  private static UserEntry.Pool pool(UserFile file, String name) {
+    return file.pool(name)
+        .orElseThrow(() -> new Refused("pool '" + Quoted.of(name) + "' does not exist"));
+  }
+
+  /** Creates an empty pool; the parent of a nested one must exist. */
+  public void create(String name, String comment) {
+    users.edit(
+        file -> {
+          if (file.pool(name).isPresent()) {
+            throw new Refused("pool '" + name + "' already exists");
+          }
+          int parent = name.lastIndexOf('/');
+          if (parent > 0) {
+            var unused = pool(file, name.substring(0, parent));
+          }
+
+          return file.with(new UserEntry.Pool(name, comment, Set.of(), Set.of()));
+        });
+  }
+
+  public void update(String name, Change change) {
+    List<String> guests = change.guests().stream().map(VmId::toString).toList();
+    List<String> storages = change.storages().stream().map(StorageId::value).toList();
+    boolean out = change.remove();
+    users.edit(
+        file -> {
+          UserEntry.Pool pool = pool(file, name);
+          UserFile others = out ? file : freed(file, name, guests, change.allowMove());
+          return others.with(
+              new UserEntry.Pool(
+                  name,
+                  change.comment().orElse(pool.comment()),
+                  changed(pool.guests(), guests, out, "VM", name),
+                  changed(pool.storages(), storages, out, "storage", name)));
+        });
+  }
+
+  /** A guest is in one pool at most. */
+  private static UserFile freed(
+      UserFile file, String name, List<String> guests, boolean allowMove) {
+    UserFile left = file;
+    for (UserEntry.Pool other : file.all(UserEntry.Pool.class)) {
+      Set<String> kept = new TreeSet<>(other.guests());
+      if (other.name().equals(name) || !kept.removeAll(guests)) {
+        continue;
+      }
+      if (!allowMove) {
+        Set<String> taken = new TreeSet<>(other.guests());
+        taken.removeAll(kept);
+        throw new Refused(
+            "VM "
+                + String.join(", ", taken)
+                + " is in pool '"
+                + other.name()
+                + "': allow-move=1 takes it from there");
+      }
+
+      left = left.with(new UserEntry.Pool(other.name(), other.comment(), kept, other.storages()));
+    }
+    return left;
+  }
+
+  private static Set<String> changed(
+      Set<String> before, List<String> named, boolean out, String what, String pool) {
+    Set<String> after = new TreeSet<>(before);
+    for (String one : named) {
+      if (out && !after.remove(one)) {
+        throw new InvalidInput(what + " " + one + " is not in pool '" + pool + "'");
+      }
+      if (!out) {
+        after.add(one);
+      }
+    }
+    return after;
+  }
+
+  /** Deletes an empty pool and the permissions on it. */
+  public void delete(String name) {
+    users.edit(
+        file -> {
+          UserEntry.Pool pool = pool(file, name);
+          boolean parent =
+              file.all(UserEntry.Pool.class).stream()
+                  .anyMatch(other -> other.name().startsWith(name + "/"));
+          if (parent || !pool.guests().isEmpty() || !pool.storages().isEmpty()) {
+            throw new Refused("pool '" + name + "' is not empty");
+          }
+          return file.without(pool).withoutObject("/pool/" + name);
+        });
+  }
+}

@@ -1,0 +1,3 @@
+/** Resource pools and their members. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.access.pool;

@@ -1,0 +1,146 @@
+package org.quorate.access.realm;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.UserEntry;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.TextDigest;
+
+/** Adds, changes and deletes realms. */
+public final class RealmEditor {
+
+  private final AccessStore files;
+  private final RealmFile realms;
+  private final ConnectionCheck servers;
+
+  public RealmEditor(AccessStore files, RealmFile realms, ConnectionCheck servers) {
+    this.files = files;
+    this.realms = realms;
+    this.servers = servers;
+  }
+
+  /**
+   * What a client sets.
+   *
+   * @param options a blank value removes the option
+   * @param password that of {@code bind_dn}; empty keeps the stored one
+   * @param checkConnection refuse the change when the server does not answer
+   */
+  public record Settings(
+      Map<String, String> options, Optional<String> password, boolean checkConnection) {
+    @Override
+    public String toString() {
+      return options.keySet().toString();
+    }
+  }
+
+  /** The section of a realm; refuses a name that has none. */
+  public Section get(String name) {
+    return find(realms.read(), name);
+  }
+
+  public void add(String name, String type, Settings settings) {
+    if (!RealmFile.isElsewhere(type)) {
+      throw Refused.parameter("type", "there is one realm " + type + " already, and no more");
+    }
+    requireAnswer(settings, Section.of(type, name));
+    edit(
+        Optional.empty(),
+        config -> {
+          if (RealmFile.BUILT_IN.containsKey(name) || config.section(name).isPresent()) {
+            throw new Refused("realm '" + name + "' already exists");
+          }
+          return config.with(set(Section.of(type, name), settings));
+        });
+    keepPassword(settings, name);
+  }
+
+  /**
+   * Changes a realm.
+   *
+   * @param removed options that return to their defaults
+   * @param digest the digest that the file must have; empty when any will do
+   */
+  public void update(
+      String name, Settings settings, List<String> removed, Optional<String> digest) {
+    realms.realm(name).ifPresent(before -> requireAnswer(settings, before));
+    edit(
+        digest,
+        config -> {
+          Section section =
+              RealmFile.BUILT_IN.containsKey(name)
+                  ? config.section(name).orElseGet(() -> Section.of(name, name))
+                  : find(config, name);
+          for (String gone : removed) {
+            section = section.without(gone);
+          }
+          return config.with(set(section, settings));
+        });
+    keepPassword(settings, name);
+  }
+
+  /** Deletes a realm without users, with its password and the permissions on it. */
+  public void delete(String name) {
+    if (files.file().all(UserEntry.User.class).stream()
+        .anyMatch(u -> u.id().realm().equals(name))) {
+      throw new Refused("realm '" + Quoted.of(name) + "' has users: delete them first");
+    }
+    edit(Optional.empty(), config -> config.without(find(config, name).id()));
+    files.edit(file -> file.withoutObject("/access/realm/" + name));
+    if (!files.text(RealmFile.secret(name)).isEmpty()) {
+      files.editText(RealmFile.secret(name), text -> "");
+    }
+  }
+
+  private static Section find(SectionConfig config, String realm) {
+    return config
+        .section(realm)
+        .orElseThrow(() -> new Refused("realm '" + Quoted.of(realm) + "' does not exist"));
+  }
+
+  /** Outside of the cluster's lock: a server may take its time. */
+  private void requireAnswer(Settings settings, Section before) {
+    if (settings.checkConnection() && RealmFile.isDirectory(before.type())) {
+      try {
+        servers.checkConnection(set(before, settings), settings.password());
+      } catch (IOException away) {
+        throw Refused.parameter("check-connection", String.valueOf(away.getMessage()));
+      }
+    }
+  }
+
+  private static Section set(Section section, Settings settings) {
+    Section out = section;
+    for (Map.Entry<String, String> one : settings.options().entrySet()) {
+      String key = one.getKey();
+
+      if (!RealmOptions.has(section.type(), key)) {
+        throw Refused.parameter(key, "a realm of type " + section.type() + " has no such");
+      }
+      out = one.getValue().isBlank() ? out.without(key) : out.with(key, one.getValue());
+    }
+    return RealmOptions.checked(out);
+  }
+
+  private void edit(Optional<String> seen, UnaryOperator<SectionConfig> edit) {
+    files.editText(
+        RealmFile.PATH,
+        text -> {
+          TextDigest.require(seen, text);
+          return edit.apply(SectionConfig.parse(text)).text();
+        });
+  }
+
+  private void keepPassword(Settings settings, String realm) {
+    settings
+        .password()
+        .ifPresent(password -> files.editText(RealmFile.secret(realm), text -> password + "\n"));
+  }
+}

@@ -1,0 +1,106 @@
+package org.quorate.access.tfa;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+
+/** Adds, changes and deletes the second factors of users. */
+public final class FactorEditor {
+
+  /** More of them are no safer, and each costs a look at a login. */
+  private static final int FACTORS_MAX = 10;
+
+  private final SecondFactors factors;
+
+  public FactorEditor(SecondFactors factors) {
+    this.factors = factors;
+  }
+
+  /** One factor of a user; refuses an unknown ID. */
+  public Factor get(UserId user, String id) {
+    return find(factors.of(user), id);
+  }
+
+  /**
+   * Adds a TOTP factor and returns its ID.
+   *
+   * @param uri {@code otpauth://totp/…}
+   * @param code the current code, which proves that the app has the secret
+   */
+  public String addTotp(UserId user, String uri, String code, String description) {
+    Totp totp;
+    try {
+      totp = Totp.parse(uri);
+    } catch (InvalidInput refused) {
+      throw Refused.parameter("totp", String.valueOf(refused.getMessage()));
+    }
+    if (totp.step(code, factors.now(), Long.MIN_VALUE / 2).isEmpty()) {
+      throw Refused.parameter(
+          "value", "this is not the code that the app shows now: are both clocks right?");
+    }
+    return add(
+        user, new Factor.App(UUID.randomUUID().toString(), description, factors.now(), true, totp));
+  }
+
+  /**
+   * Adds a WebAuthn credential and returns its ID.
+   *
+   * @param response the browser's response to {@link SecondFactors#keyOptions}
+   */
+  public String addKey(UserId user, String response, String description) {
+    try {
+      return add(user, factors.newKey(user, UUID.randomUUID().toString(), description, response));
+    } catch (InvalidInput refused) {
+      throw Refused.parameter("value", String.valueOf(refused.getMessage()));
+    }
+  }
+
+  /** Changes a factor; an empty value keeps the present one. */
+  public void update(
+      UserId user, String id, Optional<String> description, Optional<Boolean> enabled) {
+    factors.edit(
+        user,
+        own -> {
+          Factor old = find(own, id);
+          own.set(
+              own.indexOf(old),
+              old.changed(description.orElse(old.description()), enabled.orElse(old.enabled()))
+                  .orElseThrow(
+                      () -> new Refused("only apps and keys can be changed: add a new factor")));
+          return own;
+        });
+  }
+
+  public void delete(UserId user, String id) {
+    factors.edit(
+        user,
+        own -> {
+          own.remove(find(own, id));
+          return own;
+        });
+  }
+
+  private String add(UserId user, Factor fresh) {
+    factors.edit(
+        user,
+        own -> {
+          if (own.size() >= FACTORS_MAX) {
+            throw new Refused(user + " has " + FACTORS_MAX + " second factors: delete one");
+          }
+          own.add(fresh);
+          return own;
+        });
+    return fresh.id();
+  }
+
+  private static Factor find(List<Factor> factors, String id) {
+    return factors.stream()
+        .filter(one -> one.id().equals(id))
+        .findFirst()
+        .orElseThrow(() -> new Refused("there is no second factor '" + Quoted.of(id) + "'"));
+  }
+}

@@ -1,0 +1,32 @@
+package org.quorate.access.users;
+
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+
+/** Validates the user IDs that clients send. */
+public final class UserNames {
+  private UserNames() {}
+
+  /**
+   * The user that a path's variable or a parameter names; no token.
+   *
+   * @throws Refused naming the parameter
+   */
+  public static UserId parse(String parameter, String text) {
+    UserId user;
+    try {
+      user = UserId.parse(text);
+    } catch (InvalidInput malformed) {
+      throw Refused.parameter(parameter, String.valueOf(malformed.getMessage()));
+    }
+    if (user.isToken()) {
+      throw Refused.parameter(parameter, "'" + user + "' is a token: name its user");
+    }
+    if (!user.fitsInList()) {
+      throw Refused.parameter(
+          parameter, "a user's name has no comma: lists of users are written with them");
+    }
+    return user;
+  }
+}

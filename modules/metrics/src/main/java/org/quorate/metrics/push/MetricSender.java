@@ -1,0 +1,76 @@
+package org.quorate.metrics.push;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.quorate.model.Secret;
+import org.quorate.model.config.Section;
+import org.quorate.model.tls.HostClient;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the metrics of this node to all enabled metric servers. */
+public final class MetricSender {
+  private static final Logger LOG = LoggerFactory.getLogger(MetricSender.class);
+
+  /** As often as Proxmox VE tells. */
+  private static final Duration EVERY = Duration.ofSeconds(10);
+
+  /** Servers that did not take the last figures; only the sending thread uses it. */
+  private final Map<String, String> failing = new HashMap<>();
+
+  private final MetricServers configured;
+  private final Supplier<List<Map<String, Object>>> rows;
+  private final InstantSource clock;
+
+  /**
+   * @param rows this node's part of {@code /cluster/resources}
+   */
+  public MetricSender(
+      MetricServers configured, Supplier<List<Map<String, Object>>> rows, InstantSource clock) {
+    this.configured = configured;
+    this.rows = rows;
+    this.clock = clock;
+  }
+
+  /** Sends periodically until the scheduler is closed. */
+  public void schedule(Scheduler scheduler) {
+    HostClient http = new HostClient(EVERY);
+    scheduler.after("metric-servers", EVERY, EVERY, () -> sendAll(http));
+  }
+
+  /** One server that is away costs the others nothing but its time-out. */
+  public void sendAll(Supplier<HttpClient> http) throws InterruptedException {
+    List<Section> servers;
+    List<Measurement> measurements;
+    try {
+      servers = configured.all().stream().filter(MetricServers::isEnabled).toList();
+      measurements = servers.isEmpty() ? List.of() : Measurement.of(rows.get());
+    } catch (IOException | RuntimeException notNow) {
+      LOG.debug("no figures are told: {}", notNow.getMessage());
+      return;
+    }
+    for (Section server : servers) {
+      String problem = "";
+      try {
+        Secret token = configured.token(server.id());
+        new MetricServer(server, token).send(measurements, clock.instant().getEpochSecond(), http);
+      } catch (IOException | RuntimeException failed) {
+        problem = String.valueOf(failed.getMessage());
+      }
+      if (!problem.equals(failing.getOrDefault(server.id(), ""))) {
+        LOG.warn(
+            "metric server '{}' {}",
+            server.id(),
+            problem.isEmpty() ? "takes figures again" : "does not take figures: " + problem);
+      }
+      failing.put(server.id(), problem);
+    }
+  }
+}
