@@ -1,9 +1,12 @@
 package org.quorate.dist;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -11,13 +14,16 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import com.tngtech.archunit.library.dependencies.SliceRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.SecretKey;
@@ -120,8 +126,51 @@ class ArchitectureTest {
       Pattern.compile(
           "org\\.quorate\\.(bench|lab|simulator|testing|clusterfs\\.recordings)(\\..*)?");
 
-  /** Modules with packages that still need each other; the fewer the better. */
-  private static final Set<String> HAS_CIRCLES = Set.of("cli", "ha", "lab");
+  /** The dependencies that close a package cycle. An entry that is not needed fails the test. */
+  private static final List<Edge> CYCLE_EXEMPTIONS =
+      List.of(
+          // The command that completes all programs is part of one of them.
+          new Edge("org.quorate.cli.quorate.CompletionCommand", "org.quorate.cli.Programs"),
+          // The sealed type of both managers' questions carries the LRM's job.
+          new Edge("org.quorate.ha.Question", "org.quorate.ha.lrm.LrmCommand"));
+
+  /** The classes that rename files without {@code DurableFile}, and what they rename. */
+  private static final Map<String, String> RENAME_FILES =
+      Map.ofEntries(
+          Map.entry("AuthorityFiles", "the next CA key, when it becomes the current one"),
+          Map.entry("ClusterFiles", "the database, to and from its backup"),
+          Map.entry("ConfigStore", "a guest's configuration, to another node"),
+          Map.entry("DatabaseCopies", "a copy that SQLite has written"),
+          Map.entry("DirectoryStorage", "disk images"),
+          Map.entry("History", "a damaged database"),
+          Map.entry("Marks", "TODO"),
+          Map.entry("NetworkFiles", "the pending, current and previous interfaces files"),
+          Map.entry("Receiving", "a streamed upload or backup"),
+          Map.entry("ReplicaFiles", "a disk image that QEMU has written"),
+          Map.entry("Series", "an unreadable metrics file"),
+          Map.entry("SharedBlocks", "a reflink copy of a disk image"),
+          Map.entry("Subvolume", "a btrfs subvolume"),
+          Map.entry("TaskFiles", "the task index, when it is rotated"),
+          Map.entry("Tree", "a guest's configuration, for HA recovery"),
+          Map.entry("UnsignedJars", "a jar, at build time"));
+
+  /** The classes that start processes without {@code Program}, and why. */
+  private static final Map<String, String> START_PROCESSES =
+      Map.ofEntries(
+          Map.entry("AgentRunner", "a fence agent has its own environment and kill sequence"),
+          Map.entry("BesideCommands", "the child uses the caller's terminal"),
+          Map.entry("FolderServer", "virtiofsd outlives the daemon"),
+          Map.entry("HostProgram", "qm and pct must survive a restart of quorate-ha"),
+          Map.entry("IpmiSession", "ipmitool stays logged in between commands"),
+          Map.entry("Keyboard", "stty needs the caller's terminal"),
+          Map.entry("MountGuard", "the guard outlives the daemon"),
+          Map.entry("Offline", "the child uses the caller's terminal"),
+          Map.entry("PseudoTerminal", "a getty lives as long as its session"),
+          Map.entry("QemuTool", "progress is parsed while qemu-img runs"),
+          Map.entry("ZfsChanges", "a pipeline whose output grows with the disk"));
+
+  /** A dependency between two top-level classes, including their nested ones. */
+  private record Edge(String from, String to) {}
 
   @Test
   void theImporterSawTheProduct() {
@@ -153,7 +202,7 @@ class ArchitectureTest {
         .resideInAPackage("org.quorate.ha..")
         .should()
         .dependOnClassesThat(
-            com.tngtech.archunit.base.DescribedPredicate.describe(
+            describe(
                 "are corosync but not its conf and cfg",
                 type ->
                     type.getPackageName().startsWith("org.quorate.corosync.")
@@ -169,7 +218,7 @@ class ArchitectureTest {
         .resideInAPackage("org.quorate.ha..")
         .should()
         .dependOnClassesThat(
-            com.tngtech.archunit.base.DescribedPredicate.describe(
+            describe(
                 "are clusterfs but not its client",
                 type ->
                     type.getPackageName().startsWith("org.quorate.clusterfs")
@@ -226,26 +275,87 @@ class ArchitectureTest {
   }
 
   @Test
-  void noPackageDependsOnItselfThroughOthersOfItsModule() {
-    slices()
-        .assignedFrom(
-            new SliceAssignment() {
-              @Override
-              public SliceIdentifier getIdentifierOf(JavaClass type) {
-                String name = type.getPackageName();
-                boolean held =
-                    name.startsWith("org.quorate.") && !HAS_CIRCLES.contains(name.split("\\.")[2]);
-                return held ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
-              }
+  void everyModuleHasItsArrows() throws IOException {
+    Set<String> imported = QUORATE.stream().map(ArchitectureTest::module).collect(toSet());
+    assertThat(imported).containsAll(MAY_USE.keySet());
+    assertThat(MAY_USE.keySet())
+        .containsAll(
+            imported.stream().filter(name -> !Set.of("dist", "testing").contains(name)).toList());
+    try (Stream<Path> poms =
+        Files.find(Path.of("../modules"), 2, (file, _) -> file.endsWith("pom.xml"))) {
+      List<String> modules =
+          poms.map(pom -> pom.getName(2).toString()).filter(name -> !name.equals("web")).toList();
+      assertThat(modules).isNotEmpty().isSubsetOf(MAY_USE.keySet());
+    }
+  }
 
-              @Override
-              public String getDescription() {
-                return "packages of all modules but " + HAS_CIRCLES;
-              }
-            })
-        .should()
-        .beFreeOfCycles()
-        .check(QUORATE);
+  @Test
+  void noPackageDependsOnItselfThroughOthersOfItsModule() {
+    noPackageCycles(CYCLE_EXEMPTIONS).check(QUORATE);
+  }
+
+  @Test
+  void everyCycleExemptionIsNeeded() {
+    for (Edge edge : CYCLE_EXEMPTIONS) {
+      String module = module(QUORATE.get(edge.from()));
+      JavaClasses classes = QUORATE.that(describe(module, type -> module(type).equals(module)));
+      List<Edge> others = CYCLE_EXEMPTIONS.stream().filter(other -> !other.equals(edge)).toList();
+      assertThat(noPackageCycles(others).evaluate(classes).hasViolation())
+          .as("%s closes a cycle", edge)
+          .isTrue();
+    }
+  }
+
+  private static SliceRule noPackageCycles(List<Edge> exempt) {
+    SliceRule rule = slices().matching("org.quorate.(**)").should().beFreeOfCycles();
+    for (Edge edge : exempt) {
+      rule = rule.ignoreDependency(within(edge.from()), within(edge.to()));
+    }
+    return rule;
+  }
+
+  private static DescribedPredicate<JavaClass> within(String name) {
+    return describe(name, type -> topLevel(type).getName().equals(name));
+  }
+
+  /** Use {@link org.quorate.model.io.DurableFile}, which cleans up and syncs as the place needs. */
+  @Test
+  void filesAreReplacedThroughDurableFile() {
+    Set<String> renaming = Set.of("java.nio.file.Files.move", "java.io.File.renameTo");
+    assertThat(callers(renaming::contains))
+        .filteredOn(name -> !name.equals("DurableFile"))
+        .containsExactlyInAnyOrderElementsOf(RENAME_FILES.keySet());
+  }
+
+  /** Use {@link org.quorate.model.process.Program}, which limits time and output. */
+  @Test
+  void programsAreRunThroughProgram() {
+    assertThat(
+            callers(
+                target ->
+                    target.startsWith("java.lang.ProcessBuilder.")
+                        || target.equals("java.lang.Runtime.exec")))
+        .filteredOn(name -> !name.equals("Program"))
+        .containsExactlyInAnyOrderElementsOf(START_PROCESSES.keySet());
+  }
+
+  /** The simple names of the installed classes that use a method, given as {@code class.name}. */
+  private static List<String> callers(Predicate<String> method) {
+    return installed()
+        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+        .filter(call -> method.test(call.getTargetOwner().getName() + "." + call.getName()))
+        .map(call -> topLevel(call.getOriginOwner()))
+        .distinct()
+        .map(JavaClass::getSimpleName)
+        .toList();
+  }
+
+  private static JavaClass topLevel(JavaClass type) {
+    return type.getEnclosingClass().map(ArchitectureTest::topLevel).orElse(type);
+  }
+
+  private static String module(JavaClass type) {
+    return type.getPackageName().split("\\.")[2];
   }
 
   /** A handler that checked privileges by itself would make the method table untrue. */

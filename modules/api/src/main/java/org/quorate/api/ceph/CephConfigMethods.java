@@ -1,7 +1,7 @@
 package org.quorate.api.ceph;
 
-import static org.quorate.api.ceph.Answers.NODE;
-import static org.quorate.api.ceph.Answers.get;
+import static org.quorate.api.ceph.CommonMethods.NODE;
+import static org.quorate.api.ceph.CommonMethods.get;
 import static org.quorate.ceph.status.CephJson.plain;
 
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class CephConfigMethods {
 
   List<Method> methods() {
     return List.of(
-        Answers.index(NODE + "/cfg", "db", "raw", "value"),
+        CommonMethods.index(NODE + "/cfg", "db", "raw", "value"),
         get(
             NODE + "/cfg/raw",
             "The text of ceph.conf.",
@@ -51,7 +51,7 @@ final class CephConfigMethods {
                     Type.matching(SETTING + "([;, ]+" + SETTING + "){0,99}"),
                     "Which ones: global:osd_pool_default_size;mon:auth_allow_insecure_global_id")
                 .build(),
-            Answers.MAY_AUDIT,
+            CommonMethods.MAY_AUDIT,
             this::values),
         new Method(
             Verb.GET,

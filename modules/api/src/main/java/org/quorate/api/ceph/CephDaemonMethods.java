@@ -1,8 +1,8 @@
 package org.quorate.api.ceph;
 
-import static org.quorate.api.ceph.Answers.MAY_CHANGE;
-import static org.quorate.api.ceph.Answers.NODE;
-import static org.quorate.api.ceph.Answers.get;
+import static org.quorate.api.ceph.CommonMethods.MAY_CHANGE;
+import static org.quorate.api.ceph.CommonMethods.NODE;
+import static org.quorate.api.ceph.CommonMethods.get;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package org.quorate.api.ceph;
 
-import static org.quorate.api.ceph.Answers.MAY_CHANGE;
+import static org.quorate.api.ceph.CommonMethods.MAY_CHANGE;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class CephFlagMethods {
     Parameters.Builder all = Parameters.builder();
     FLAGS.forEach((flag, meaning) -> all.optional(flag, Type.BOOLEAN, meaning));
     return List.of(
-        Answers.audit(PATH, "What Ceph is told to leave undone.", call -> flags()),
+        CommonMethods.audit(PATH, "What Ceph is told to leave undone.", call -> flags()),
         new Method(
             Verb.PUT,
             PATH,
@@ -41,7 +41,7 @@ final class CephFlagMethods {
             all.build(),
             MAY_CHANGE,
             this::changed),
-        Answers.audit(
+        CommonMethods.audit(
             PATH + "/{flag}",
             "Whether a flag is set.",
             call -> flags.set().contains(flag(call.path("flag"))) ? 1 : 0),

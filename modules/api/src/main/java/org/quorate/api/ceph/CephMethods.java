@@ -1,8 +1,8 @@
 package org.quorate.api.ceph;
 
-import static org.quorate.api.ceph.Answers.MAY_CHANGE;
-import static org.quorate.api.ceph.Answers.NODE;
-import static org.quorate.api.ceph.Answers.get;
+import static org.quorate.api.ceph.CommonMethods.MAY_CHANGE;
+import static org.quorate.api.ceph.CommonMethods.NODE;
+import static org.quorate.api.ceph.CommonMethods.get;
 import static org.quorate.ceph.status.CephJson.plain;
 
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class CephMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     List<Method> methods = new ArrayList<>();
-    methods.add(Answers.index(CLUSTER, "flags", "health", "metadata", "status", "stretch"));
+    methods.add(CommonMethods.index(CLUSTER, "flags", "health", "metadata", "status", "stretch"));
     methods.add(get(CLUSTER + "/status", "How Ceph is.", call -> plain(place.json("status"))));
     methods.add(
         get(CLUSTER + "/health", "What is wrong with Ceph, and what to do.", call -> health()));
@@ -61,15 +61,15 @@ public final class CephMethods implements MethodSet {
             Parameters.builder()
                 .optional("scope", Type.oneOf("all", "versions"), "Only the versions")
                 .build(),
-            Answers.MAY_LOOK,
+            CommonMethods.MAY_LOOK,
             call ->
                 new DaemonStatus(place)
                     .versions(!call.optional("scope").equals(Optional.of("versions")))));
     methods.addAll(new CephFlagMethods(place).methods());
     methods.add(
-        Answers.index(
+        CommonMethods.index(
             NODE,
-            Answers.MAY_LOOK,
+            CommonMethods.MAY_LOOK,
             "cfg",
             "cmd-safety",
             "crush",

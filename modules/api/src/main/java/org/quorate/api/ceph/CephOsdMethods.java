@@ -1,8 +1,8 @@
 package org.quorate.api.ceph;
 
-import static org.quorate.api.ceph.Answers.MAY_CHANGE;
-import static org.quorate.api.ceph.Answers.NODE;
-import static org.quorate.api.ceph.Answers.get;
+import static org.quorate.api.ceph.CommonMethods.MAY_CHANGE;
+import static org.quorate.api.ceph.CommonMethods.NODE;
+import static org.quorate.api.ceph.CommonMethods.get;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -59,9 +59,9 @@ final class CephOsdMethods {
                 .build(),
             Permission.rootOnly(),
             this::create));
-    methods.add(Answers.index(ONE, "lv-info", "metadata"));
+    methods.add(CommonMethods.index(ONE, "lv-info", "metadata"));
     methods.add(
-        Answers.audit(
+        CommonMethods.audit(
             ONE + "/metadata",
             "What Ceph knows of an OSD.",
             call -> new OsdStatus(place).details(id(call))));
@@ -73,7 +73,7 @@ final class CephOsdMethods {
             Parameters.builder()
                 .optional("type", Type.oneOf("block", "db", "wal"), "Its data, or what is beside")
                 .build(),
-            Answers.MAY_AUDIT,
+            CommonMethods.MAY_AUDIT,
             call -> new OsdVolumes(place).find(id(call), call.optional("type").orElse("block"))));
     methods.add(
         new Method(

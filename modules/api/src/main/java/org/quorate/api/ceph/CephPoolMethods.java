@@ -1,8 +1,8 @@
 package org.quorate.api.ceph;
 
-import static org.quorate.api.ceph.Answers.MAY_CHANGE;
-import static org.quorate.api.ceph.Answers.NODE;
-import static org.quorate.api.ceph.Answers.get;
+import static org.quorate.api.ceph.CommonMethods.MAY_CHANGE;
+import static org.quorate.api.ceph.CommonMethods.NODE;
+import static org.quorate.api.ceph.CommonMethods.get;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class CephPoolMethods {
                 .build(),
             MAY_CHANGE,
             this::create));
-    methods.add(Answers.index(ONE, Answers.MAY_LOOK, "status"));
+    methods.add(CommonMethods.index(ONE, CommonMethods.MAY_LOOK, "status"));
     methods.add(
         new Method(
             Verb.GET,
@@ -85,7 +85,7 @@ final class CephPoolMethods {
             Parameters.builder()
                 .optional("verbose", Type.BOOLEAN, "With what is in it and how Ceph scales it")
                 .build(),
-            Answers.MAY_LOOK,
+            CommonMethods.MAY_LOOK,
             call -> new PoolStatus(place).of(call.path("name"), call.flag("verbose", false))));
     methods.add(
         new Method(

@@ -1,7 +1,7 @@
 package org.quorate.api.ceph;
 
-import static org.quorate.api.ceph.Answers.MAY_CHANGE;
-import static org.quorate.api.ceph.Answers.get;
+import static org.quorate.api.ceph.CommonMethods.MAY_CHANGE;
+import static org.quorate.api.ceph.CommonMethods.get;
 
 import java.io.IOException;
 import java.util.List;

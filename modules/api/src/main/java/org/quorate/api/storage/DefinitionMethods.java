@@ -74,7 +74,7 @@ final class DefinitionMethods implements MethodSet {
             Verb.POST,
             ALL,
             "Define a storage.",
-            DefinitionOptions.defining(
+            DefinitionParameters.defining(
                     Parameters.builder()
                         .required("type", Type.text(20), "dir, nfs, lvmthin, rbd, …")
                         .required("storage", Type.STORAGE, "Its name"))
@@ -92,7 +92,7 @@ final class DefinitionMethods implements MethodSet {
             Verb.PUT,
             ONE,
             "Change what is defined of a storage.",
-            DefinitionOptions.changing(
+            DefinitionParameters.changing(
                     Parameters.builder()
                         .optional("delete", Type.LIST, "Properties to take away")
                         .optional(

@@ -9,13 +9,13 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 
 /** What the methods of this package have in common. */
-public final class Answers {
+public final class CommonMethods {
   static final String NODE = "/nodes/{node}/ceph";
   static final Permission MAY_LOOK = Permission.anyOn("/", "Sys.Audit", "Datastore.Audit");
   static final Permission MAY_AUDIT = Permission.on("/", "Sys.Audit");
   static final Permission MAY_CHANGE = Permission.on("/", "Sys.Modify");
 
-  private Answers() {}
+  private CommonMethods() {}
 
   static Method get(String path, String description, Handler handler) {
     return new Method(Verb.GET, path, description, Parameters.none(), MAY_LOOK, handler);

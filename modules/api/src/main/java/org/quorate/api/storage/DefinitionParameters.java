@@ -4,7 +4,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 
 /** What storage.cfg may say of a storage, as parameters. */
-final class DefinitionOptions {
+final class DefinitionParameters {
   private static final Type WORD = Type.matching("[^\\s\\p{Cntrl}]{1,255}");
   private static final Type LINE = Type.matching("[^\\p{Cntrl}]{1,1024}");
   private static final Type SERVER = Type.matching("[A-Za-z0-9_][A-Za-z0-9_.:-]{0,252}");
@@ -15,7 +15,7 @@ final class DefinitionOptions {
   private static final String BACKUP_SERVER =
       "backups are kept on storages that nodes mount, such as nfs and cifs";
 
-  private DefinitionOptions() {}
+  private DefinitionParameters() {}
 
   private static Parameters.Builder notHere(Parameters.Builder to) {
     return to.notHere(SAN, "comstar_hg", "comstar_tg", "lio_tpg", "nowritecache", "zfs-base-path")
