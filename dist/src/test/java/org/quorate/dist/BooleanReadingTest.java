@@ -44,7 +44,7 @@ class BooleanReadingTest {
           Map.entry("guest/network/Switch.java", "filtering"), // sysfs
           Map.entry("guest/network/Topology.java", "filtering"), // sysfs
           Map.entry("guest/start/HostMemory.java", "shortage"), // a mode of the kernel
-          Map.entry("storage/process/OomScore.java", "oom_score_adj"), // a number
+          Map.entry("model/process/OomScore.java", "oom_score_adj"), // a number
           Map.entry("fencing/watchdog/DriverClass.java", "\"Y\""), // sysfs
           Map.entry("fencing/agent/IpmiSession.java", "power_wait"), // a number
           Map.entry("api/host/network/NetworkInterfaces.java", "\"yes\"")); // interfaces(5)

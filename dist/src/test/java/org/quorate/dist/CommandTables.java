@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.bench.Bench;
 import org.quorate.cli.Programs;
 import org.quorate.cli.beside.BesideCommands;
@@ -68,11 +68,11 @@ final class CommandTables {
   }
 
   /** A terminal that nobody types at: the names of the commands do not depend on it. */
-  private static Session session() {
-    return (Session)
+  private static CommandSession session() {
+    return (CommandSession)
         Proxy.newProxyInstance(
-            Session.class.getClassLoader(),
-            new Class<?>[] {Session.class},
+            CommandSession.class.getClassLoader(),
+            new Class<?>[] {CommandSession.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "methods" -> List.of();

@@ -27,8 +27,8 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.daemon.ApiDaemon;
+import org.quorate.api.local.CommandSession;
 import org.quorate.api.local.LocalCalls;
-import org.quorate.api.local.Session;
 import org.quorate.cli.Programs;
 import org.quorate.model.NodeName;
 import picocli.CommandLine;
@@ -223,7 +223,7 @@ class ReleasedInterfacesTest {
   }
 
   /** A terminal nobody sits at: it has the method table, and its calls take no parameters. */
-  private record Terminal(List<Method> methods) implements Session {
+  private record Terminal(List<Method> methods) implements CommandSession {
     @Override
     public PrintStream out() {
       return new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);

@@ -47,10 +47,13 @@ public final class Call {
     this.file = file;
   }
 
-  /** Who calls; {@link Access#NOBODY} when the method needs no login and nobody is logged in. */
+  /**
+   * Who calls; {@link PermissionEnforcer#NOBODY} when the method needs no login and nobody is
+   * logged in.
+   */
   public UserId user() {
     UserId user = caller.user();
-    return user == null ? Access.NOBODY : user;
+    return user == null ? PermissionEnforcer.NOBODY : user;
   }
 
   /** Whether something of this user is the caller's: his own, or one of his tokens'. */
@@ -90,7 +93,7 @@ public final class Call {
    * @throws ApiException status 403 naming path and privileges
    */
   public void require(String path, String... privileges) {
-    Access.require(held, path, List.of(privileges), true);
+    PermissionEnforcer.require(held, path, List.of(privileges), true);
   }
 
   /** The address the request came from, for logs. */

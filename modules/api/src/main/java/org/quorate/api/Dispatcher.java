@@ -17,11 +17,15 @@ public final class Dispatcher {
   private final NodeName me;
   private final MethodTable table;
   private final Tasks tasks;
-  private final OtherNodes others;
-  private final OnBehalf onBehalf;
+  private final NodeForwarder others;
+  private final ChangeAttributor onBehalf;
 
   public Dispatcher(
-      NodeName me, MethodTable table, Tasks tasks, OtherNodes others, OnBehalf onBehalf) {
+      NodeName me,
+      MethodTable table,
+      Tasks tasks,
+      NodeForwarder others,
+      ChangeAttributor onBehalf) {
     this.me = me;
     this.table = table;
     this.tasks = tasks;
@@ -55,7 +59,7 @@ public final class Dispatcher {
   }
 
   private static ApiException audited(Request request, ApiException error) {
-    Audit.record(request, error.status() + " " + error.sentence().strip());
+    AuditLog.record(request, error.status() + " " + error.sentence().strip());
     return error;
   }
 
@@ -81,7 +85,8 @@ public final class Dispatcher {
         onBehalf.<@Nullable Object>call(
             user, () -> table.answer(found, caller, request.parameters(), tasks, request.upload()));
     // A task's id leads to its end.
-    Audit.record(request, answer instanceof String task && task.startsWith("UPID:") ? task : "OK");
+    AuditLog.record(
+        request, answer instanceof String task && task.startsWith("UPID:") ? task : "OK");
     return answer;
   }
 

@@ -29,7 +29,7 @@ public final class MethodTable {
   /** Those whose path has no variable, by verb and path: what is asked for most. */
   private final Map<Verb, Map<String, Found>> plain = new EnumMap<>(Verb.class);
 
-  private final Access access;
+  private final PermissionEnforcer access;
   private final Quotas quotas;
 
   /** Methods that only root@pam may call, unless they are for everyone. */
@@ -49,7 +49,7 @@ public final class MethodTable {
    * @throws IllegalStateException when two areas claim the same method
    */
   public MethodTable(List<? extends MethodSet> sets, Privileges privileges, Quotas quotas) {
-    access = new Access(privileges);
+    access = new PermissionEnforcer(privileges);
     this.quotas = quotas;
     List<Row> all = new ArrayList<>();
     Map<String, Method> seen = new LinkedHashMap<>();
@@ -153,11 +153,11 @@ public final class MethodTable {
       parameters.putAll(form.fields());
       file = form.file();
     }
-    Call call = Verification.call(found, caller, held, parameters, tasks, file);
+    Call call = ParameterValidator.call(found, caller, held, parameters, tasks, file);
     try {
-      Access.enforce(found, held, call);
+      PermissionEnforcer.enforce(found, held, call);
       Method method = found.method();
-      return Access.filter(method.permission(), call, quotas.answer(method, call));
+      return PermissionEnforcer.filter(method.permission(), call, quotas.answer(method, call));
     } catch (ApiException error) {
       throw error;
     } catch (InvalidInput refused) {

@@ -196,7 +196,7 @@ class MethodTableTest {
     Request request =
         new Request(
             Verb.PUT, "/access/password", Map.of("userid", "a@pve", "password", "geheim"), anna);
-    assertThat(Audit.line(request, "OK"))
+    assertThat(AuditLog.line(request, "OK"))
         .isEqualTo("user=anna@pve from=192.0.2.7 PUT /access/password (password,userid): OK");
   }
 }

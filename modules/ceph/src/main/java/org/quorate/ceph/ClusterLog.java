@@ -15,9 +15,9 @@ public final class ClusterLog {
   /** Room for as many lines of ordinary length. */
   private static final int BYTES_MAX = 2 << 20;
 
-  private final Place place;
+  private final CephNode place;
 
-  public ClusterLog(Place place) {
+  public ClusterLog(CephNode place) {
     this.place = place;
   }
 

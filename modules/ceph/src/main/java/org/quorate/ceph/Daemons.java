@@ -26,14 +26,14 @@ public final class Daemons {
 
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
-  private final Place place;
+  private final CephNode place;
 
-  public Daemons(Place place) {
+  public Daemons(CephNode place) {
     this.place = place;
   }
 
   /** Where one keeps what it has. */
-  Path data(Kind kind, String id) {
+  Path data(DaemonType kind, String id) {
     if (!ID.matcher(id).matches()) {
       throw new InvalidInput(
           "'" + Quoted.of(id) + "' cannot name a daemon: use letters and digits");
@@ -41,12 +41,12 @@ public final class Daemons {
     return directory(kind).resolve("ceph-" + id);
   }
 
-  private Path directory(Kind kind) {
+  private Path directory(DaemonType kind) {
     return place.root().resolve("var/lib/ceph").resolve(kind.word());
   }
 
   /** Those of a kind that this node has. */
-  public List<String> ids(Kind kind) throws IOException {
+  public List<String> ids(DaemonType kind) throws IOException {
     List<String> ids = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory(kind), "ceph-*")) {
       all.forEach(path -> ids.add(String.valueOf(path.getFileName()).substring("ceph-".length())));
@@ -58,7 +58,7 @@ public final class Daemons {
   }
 
   /** Makes an empty directory for a new one. */
-  Path make(Kind kind, String id) throws IOException {
+  Path make(DaemonType kind, String id) throws IOException {
     Path data = data(kind, id);
     if (Files.exists(data)) {
       throw new InvalidInput(
@@ -106,18 +106,18 @@ public final class Daemons {
     }
   }
 
-  static String unit(Kind kind, String id) {
+  static String unit(DaemonType kind, String id) {
     return "ceph-" + kind.word() + "@" + id;
   }
 
   /** Starts one now and whenever the node boots. */
-  void start(Kind kind, String id) throws IOException {
+  void start(DaemonType kind, String id) throws IOException {
     systemctl("enable", unit(kind, id));
     systemctl("start", unit(kind, id));
   }
 
   /** Ends one for good. */
-  void stop(Kind kind, String id) throws IOException {
+  void stop(DaemonType kind, String id) throws IOException {
     systemctl("disable", unit(kind, id));
     systemctl("stop", unit(kind, id));
   }
@@ -128,7 +128,7 @@ public final class Daemons {
   }
 
   /** Leaves nothing of one that could not be made. */
-  void abandon(Kind kind, String id) throws IOException {
+  void abandon(DaemonType kind, String id) throws IOException {
     try {
       stop(kind, id);
     } catch (IOException neverStarted) {
@@ -138,12 +138,12 @@ public final class Daemons {
   }
 
   /** Removes what one had. */
-  void remove(Kind kind, String id) throws IOException {
+  void remove(DaemonType kind, String id) throws IOException {
     Path data = data(kind, id);
     if (mounted(data)) {
       place.programs().run(List.of("umount", data.toString()));
     }
-    if (kind == Kind.OSD) {
+    if (kind == DaemonType.OSD) {
       forgetDisk(id);
     }
     delete(data);
@@ -188,7 +188,7 @@ public final class Daemons {
   }
 
   /** Makes a manager or metadata server, with a key of its own. */
-  public void create(Kind kind, String id, Progress progress) throws IOException {
+  public void create(DaemonType kind, String id, Progress progress) throws IOException {
     place.requireInstalled();
     Path data = make(kind, id);
     boolean started = false;
@@ -208,7 +208,7 @@ public final class Daemons {
   }
 
   /** Removes a manager or metadata server of this node. */
-  public void destroy(Kind kind, String id, Progress progress) throws IOException {
+  public void destroy(DaemonType kind, String id, Progress progress) throws IOException {
     if (!Files.exists(data(kind, id))) {
       throw new InvalidInput(
           "node '" + place.node() + "' has no " + kind.title() + " '" + Quoted.of(id) + "'");

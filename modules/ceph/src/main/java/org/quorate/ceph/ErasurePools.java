@@ -21,10 +21,10 @@ public final class ErasurePools {
   private static final List<String> DATA_SETTINGS =
       List.of("pg_num", "pg_num_min", "pg_autoscale_mode", "target_size", "target_size_ratio");
 
-  private final Place place;
+  private final CephNode place;
   private final Pools pools;
 
-  public ErasurePools(Place place) {
+  public ErasurePools(CephNode place) {
     this.place = place;
     pools = new Pools(place);
   }
@@ -99,7 +99,7 @@ public final class ErasurePools {
   public void create(
       String name, Code code, Map<String, String> settings, String application, Progress progress)
       throws IOException {
-    long hosts = Copies.settled(place, code.parts() + code.checks(), progress).hosts();
+    long hosts = ReplicaCheck.settled(place, code.parts() + code.checks(), progress).hosts();
     if (code.domain().equals("host") && hosts < code.parts() + code.checks()) {
       throw new InvalidInput(
           "k="

@@ -10,9 +10,9 @@ import tools.jackson.databind.JsonNode;
 
 /** CephFS: a pool for data, one for metadata, and a metadata server. */
 public final class FileSystems {
-  private final Place place;
+  private final CephNode place;
 
-  public FileSystems(Place place) {
+  public FileSystems(CephNode place) {
     this.place = place;
   }
 

@@ -24,10 +24,10 @@ public final class Monitors {
 
   private static final long PAUSE_MS = 500;
 
-  private final Place place;
+  private final CephNode place;
   private final Daemons daemons;
 
-  public Monitors(Place place) {
+  public Monitors(CephNode place) {
     this.place = place;
     daemons = new Daemons(place);
   }
@@ -46,24 +46,24 @@ public final class Monitors {
     place.requireInstalled();
     CephConfig config = place.config();
     String own = address.isPresent() ? address.get() : address(config);
-    new Setup(place).link();
-    Path data = daemons.make(Kind.MONITOR, id);
+    new CephSetup(place).link();
+    Path data = daemons.make(DaemonType.MONITOR, id);
     AtomicBoolean first = new AtomicBoolean();
     boolean listed = false;
     boolean started = false;
     try {
-      MonitorRoom.of(data).require();
+      MonitorDiskSpace.of(data).require();
       place.shared().edit(before -> with(before, id, own, first));
       listed = true;
       if (first.get()) {
         makeKeys();
       }
       fill(data, id, own, config, first.get());
-      daemons.start(Kind.MONITOR, id);
+      daemons.start(DaemonType.MONITOR, id);
       started = true;
     } finally {
       if (!started) {
-        daemons.abandon(Kind.MONITOR, id);
+        daemons.abandon(DaemonType.MONITOR, id);
         if (listed) { // else the name is another node's monitor's
           place.shared().edit(before -> without(before, id));
         }
@@ -72,12 +72,12 @@ public final class Monitors {
     progress.line("monitor '" + id + "' started at " + own);
     awaitQuorum(id);
     progress.line("monitor '" + id + "' is in the quorum");
-    new SitePlaces(place).placeMonitor(id, progress);
+    new CrushLocations(place).placeMonitor(id, progress);
     if (first.get()) {
       // Clients that cannot keep their identity are of 2021 and before.
       place.ceph("config", "set", "mon", "auth_allow_insecure_global_id_reclaim", "false");
-      if (daemons.ids(Kind.MANAGER).isEmpty()) {
-        daemons.create(Kind.MANAGER, id, progress);
+      if (daemons.ids(DaemonType.MANAGER).isEmpty()) {
+        daemons.create(DaemonType.MANAGER, id, progress);
       }
     }
   }
@@ -88,7 +88,7 @@ public final class Monitors {
       throw new InvalidInput(
           "ceph.conf names no public_network: say where the monitor is with --mon-address");
     }
-    return Place.address(network.get())
+    return CephNode.address(network.get())
         .orElseThrow(
             () ->
                 new InvalidInput(
@@ -207,7 +207,7 @@ public final class Monitors {
       return id;
     }
     String site =
-        new SitePlaces(place)
+        new CrushLocations(place)
             .site()
             .orElseThrow(
                 () ->
@@ -220,7 +220,7 @@ public final class Monitors {
         return id;
       }
     }
-    return place.ceph("mon", "add", id, address, SitePlaces.BUCKET + "=" + site);
+    return place.ceph("mon", "add", id, address, CrushLocations.BUCKET + "=" + site);
   }
 
   private interface Question {
@@ -268,14 +268,14 @@ public final class Monitors {
     } catch (IOException silent) {
       throw new IOException(
           "monitor '%s' was started and Ceph does not answer (%s): see 'systemctl status %s'"
-              .formatted(id, silent.getMessage(), Daemons.unit(Kind.MONITOR, id)),
+              .formatted(id, silent.getMessage(), Daemons.unit(DaemonType.MONITOR, id)),
           silent);
     }
   }
 
   /** Removes this node's monitor, which must not be needed for a majority. */
   public void destroy(String id, Progress progress) throws IOException {
-    if (!Files.exists(daemons.data(Kind.MONITOR, id))) {
+    if (!Files.exists(daemons.data(DaemonType.MONITOR, id))) {
       throw new InvalidInput("node '" + place.node() + "' has no monitor '" + id + "'");
     }
     if (hosts(place.config()).size() < 2) {
@@ -285,10 +285,10 @@ public final class Monitors {
               + "' is the last monitor, without which all data is lost: 'pveceph purge' ends"
               + " Ceph for good");
     }
-    new Safety(place).require(Kind.MONITOR, id, Safety.Action.DESTROY);
+    new DaemonSafetyCheck(place).require(DaemonType.MONITOR, id, DaemonSafetyCheck.Action.DESTROY);
     place.ceph("mon", "remove", id);
-    daemons.stop(Kind.MONITOR, id);
-    daemons.remove(Kind.MONITOR, id);
+    daemons.stop(DaemonType.MONITOR, id);
+    daemons.remove(DaemonType.MONITOR, id);
     place.shared().edit(before -> without(before, id));
     progress.line("monitor '" + id + "' removed");
   }

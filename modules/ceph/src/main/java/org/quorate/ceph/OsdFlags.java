@@ -27,9 +27,9 @@ public final class OsdFlags {
     FLAGS.put("pause", "Nothing is read or written.");
   }
 
-  private final Place place;
+  private final CephNode place;
 
-  public OsdFlags(Place place) {
+  public OsdFlags(CephNode place) {
     this.place = place;
   }
 

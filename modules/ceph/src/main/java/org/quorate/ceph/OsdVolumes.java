@@ -17,9 +17,9 @@ import tools.jackson.databind.json.JsonMapper;
 public final class OsdVolumes {
   private static final String FIELDS = "lv_name,lv_path,lv_size,lv_uuid,vg_name,lv_time,lv_tags";
 
-  private final Place place;
+  private final CephNode place;
 
-  public OsdVolumes(Place place) {
+  public OsdVolumes(CephNode place) {
     this.place = place;
   }
 

@@ -28,10 +28,10 @@ public final class Osds {
   /** Where BlueStore, LVM, partition tables and file systems begin. */
   private static final int BEGINNING = 1 << 20;
 
-  private final Place place;
+  private final CephNode place;
   private final Daemons daemons;
 
-  public Osds(Place place) {
+  public Osds(CephNode place) {
     this.place = place;
     daemons = new Daemons(place);
   }
@@ -63,8 +63,8 @@ public final class Osds {
     }
     place.requireInstalled();
     place.config();
-    new Setup(place).link();
-    new SitePlaces(place).placeHost(progress);
+    new CephSetup(place).link();
+    new CrushLocations(place).placeHost(progress);
     Path device = disk(wish.device());
     if (Files.isRegularFile(device)) {
       onFile(wish, device, progress);
@@ -121,9 +121,9 @@ public final class Osds {
             + " of '"
             + device
             + "'");
-    List<String> before = daemons.ids(Kind.OSD);
+    List<String> before = daemons.ids(DaemonType.OSD);
     place.programs().runToEnd(argv);
-    for (String id : daemons.ids(Kind.OSD)) {
+    for (String id : daemons.ids(DaemonType.OSD)) {
       if (!before.contains(id)) {
         progress.line("made osd." + id + " of '" + device + "'");
       }
@@ -150,7 +150,7 @@ public final class Osds {
     }
     boolean made = false;
     try {
-      Path data = daemons.make(Kind.OSD, id);
+      Path data = daemons.make(DaemonType.OSD, id);
       daemons.secret(data.resolve("keyring"), "[osd." + id + "]\n\tkey = " + secret + "\n");
       Files.createSymbolicLink(data.resolve("block"), file);
       daemons.own(file);
@@ -169,11 +169,11 @@ public final class Osds {
       }
       argv.addAll(daemons.runsAs());
       place.programs().runToEnd(argv);
-      daemons.start(Kind.OSD, id);
+      daemons.start(DaemonType.OSD, id);
       made = true;
     } finally {
       if (!made) {
-        daemons.abandon(Kind.OSD, id);
+        daemons.abandon(DaemonType.OSD, id);
         place.ceph("osd", "purge-new", id, "--yes-i-really-mean-it");
       }
     }
@@ -200,7 +200,7 @@ public final class Osds {
 
   /** Refuses an OSD that this node does not have. */
   private void requireOwn(int id) throws IOException {
-    if (!daemons.ids(Kind.OSD).contains(Integer.toString(id))) {
+    if (!daemons.ids(DaemonType.OSD).contains(Integer.toString(id))) {
       throw new InvalidInput(
           "node '" + place.node() + "' has no osd." + id + ": 'ceph osd tree' names its node");
     }
@@ -222,10 +222,10 @@ public final class Osds {
               + id
               + "' lets Ceph copy it elsewhere first, see 'ceph -s'");
     }
-    new Safety(place).require(Kind.OSD, name, Safety.Action.DESTROY);
-    Path block = daemons.data(Kind.OSD, name).resolve("block");
+    new DaemonSafetyCheck(place).require(DaemonType.OSD, name, DaemonSafetyCheck.Action.DESTROY);
+    Path block = daemons.data(DaemonType.OSD, name).resolve("block");
     Path file = Files.exists(block) ? block.toRealPath() : block;
-    daemons.stop(Kind.OSD, name);
+    daemons.stop(DaemonType.OSD, name);
     place.ceph("osd", "purge", name, "--yes-i-really-mean-it");
     if (cleanup && Files.isRegularFile(file)) {
       try (RandomAccessFile all = new RandomAccessFile(file.toFile(), "rw")) {
@@ -238,7 +238,7 @@ public final class Osds {
           .programs()
           .runToEnd(List.of("ceph-volume", "lvm", "zap", "--osd-id", name, "--destroy"));
     }
-    daemons.remove(Kind.OSD, name);
+    daemons.remove(DaemonType.OSD, name);
     progress.line("removed osd." + id);
   }
 
@@ -264,7 +264,7 @@ public final class Osds {
    */
   public void out(int id) throws IOException {
     state(id);
-    Optional<String> why = Copies.of(place).without(Set.of(id));
+    Optional<String> why = ReplicaCheck.of(place).without(Set.of(id));
     if (why.isPresent()) {
       throw new InvalidInput("osd." + id + " cannot be taken out: " + why.get());
     }

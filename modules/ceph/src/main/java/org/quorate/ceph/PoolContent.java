@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
  * Whether a pool holds anything. Its objects decide, because {@code rbd ls} shows one namespace
  * only, and neither the trash, nor the data of other pools' images, nor files.
  */
-record PoolContent(Place place, String pool) {
+record PoolContent(CephNode place, String pool) {
   /** What RBD keeps in a pool or namespace that has no images. */
   private static final Set<String> BOOKKEEPING =
       Set.of(

@@ -11,10 +11,10 @@ import org.quorate.storage.config.StorageFile;
 
 /** Creates and destroys pools and file systems together with their entries in storage.cfg. */
 public final class PoolStorages {
-  private final Place place;
+  private final CephNode place;
   private final StorageFile storages;
 
-  public PoolStorages(Place place, StorageFile storages) {
+  public PoolStorages(CephNode place, StorageFile storages) {
     this.place = place;
     this.storages = storages;
   }

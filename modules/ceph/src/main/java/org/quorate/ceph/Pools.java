@@ -30,9 +30,9 @@ public final class Pools {
   /** The kind of disks that a pool is made on, as {@code pveceph osd create} calls it. */
   public static final String KIND = "crush-device-class";
 
-  private final Place place;
+  private final CephNode place;
 
-  public Pools(Place place) {
+  public Pools(CephNode place) {
     this.place = place;
   }
 
@@ -58,7 +58,7 @@ public final class Pools {
     if (minSize > size) {
       throw new InvalidInput("min_size " + minSize + " is more than the " + size + " copies");
     }
-    Copies copies = Copies.settled(place, size, progress);
+    ReplicaCheck copies = ReplicaCheck.settled(place, size, progress);
     if (copies.pools().stream().anyMatch(pool -> pool.name().equals(name))) {
       throw new InvalidInput("pool '" + name + "' exists already");
     }
@@ -162,7 +162,7 @@ public final class Pools {
               + " written: change both 'size' and 'min_size'");
     }
     if (settings.containsKey("min_size")) {
-      long hosts = Copies.of(place).hosts();
+      long hosts = ReplicaCheck.of(place).hosts();
       if (hosts < minSize) {
         throw new InvalidInput(
             "pool '"

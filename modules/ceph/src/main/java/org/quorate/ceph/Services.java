@@ -31,12 +31,12 @@ public final class Services {
     }
   }
 
-  private record Unit(Kind kind, String id) {}
+  private record Unit(DaemonType kind, String id) {}
 
-  private final Place place;
+  private final CephNode place;
   private final Daemons daemons;
 
-  public Services(Place place) {
+  public Services(CephNode place) {
     this.place = place;
     daemons = new Daemons(place);
   }
@@ -50,11 +50,11 @@ public final class Services {
   public void act(Verb verb, String service, boolean force, Progress progress) throws IOException {
     List<Unit> units = units(service);
     if (verb != Verb.START && !force) {
-      for (Kind kind : List.of(Kind.OSD, Kind.MONITOR)) {
+      for (DaemonType kind : List.of(DaemonType.OSD, DaemonType.MONITOR)) {
         List<String> ids =
             units.stream().filter(unit -> unit.kind() == kind).map(Unit::id).toList();
         if (!ids.isEmpty()) {
-          new Safety(place).require(kind, ids, Safety.Action.STOP);
+          new DaemonSafetyCheck(place).require(kind, ids, DaemonSafetyCheck.Action.STOP);
         }
       }
     }
@@ -72,7 +72,7 @@ public final class Services {
           "'" + Quoted.of(service) + "' is no service of Ceph's: use ceph.target, osd or osd.3");
     }
     List<Unit> units = new ArrayList<>();
-    for (Kind kind : Kind.values()) {
+    for (DaemonType kind : DaemonType.values()) {
       for (String id : daemons.ids(kind)) {
         boolean wanted = m.group(1) == null || m.group(1).equals(kind.word());
         boolean all = m.group(2) == null || m.group(2).equals("target") || m.group(2).equals(id);

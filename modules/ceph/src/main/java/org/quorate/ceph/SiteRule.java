@@ -25,9 +25,9 @@ final class SiteRule {
   private static final int HOSTS_EACH = 2;
   private static final Pattern ID = Pattern.compile("(?m)^\\s*id (\\d+)$");
 
-  private final Place place;
+  private final CephNode place;
 
-  SiteRule(Place place) {
+  SiteRule(CephNode place) {
     this.place = place;
   }
 
@@ -38,7 +38,7 @@ final class SiteRule {
     tree.forEach(node -> nodes.put(node.path("id").asInt(0), node));
     int sites = 0;
     for (JsonNode site : tree) {
-      if (site.path("type").asString("").equals(SitePlaces.BUCKET)) {
+      if (site.path("type").asString("").equals(CrushLocations.BUCKET)) {
         int hosts = 0;
         for (JsonNode host : site.path("children")) {
           JsonNode known = nodes.get(host.asInt(0));
@@ -94,6 +94,6 @@ final class SiteRule {
         	step emit
         }
         """
-            .formatted(NAME, id, SitePlaces.BUCKET, HOSTS_EACH);
+            .formatted(NAME, id, CrushLocations.BUCKET, HOSTS_EACH);
   }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.quorate.ceph.StretchFacts.Monitor;
-import org.quorate.ceph.StretchFacts.Osd;
+import org.quorate.ceph.StretchState.Monitor;
+import org.quorate.ceph.StretchState.Osd;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.Sites;
 
@@ -18,19 +18,19 @@ public final class Stretch {
   /**
    * Earlier monitors that choose by connectivity never end an election with a site that returns
    * (github.com/ceph/ceph, pull request 58687). Theirs choose by rank, which needs that those
-   * without quorum stand back: {@link StandingBack}.
+   * without quorum stand back: {@link MonitorStandby}.
    */
   private static final List<Integer> ELECTS = List.of(18, 2, 5);
 
-  private final Place place;
+  private final CephNode place;
 
-  public Stretch(Place place) {
+  public Stretch(CephNode place) {
     this.place = place;
   }
 
   /** What is missing for it, and what enabling it would do. */
   public StretchPlan plan() throws IOException {
-    return StretchPlan.of(StretchFacts.of(place), new SitePlaces(place).sites());
+    return StretchPlan.of(StretchState.of(place), new CrushLocations(place).sites());
   }
 
   /** Whether it is on. */
@@ -39,9 +39,9 @@ public final class Stretch {
   }
 
   /** Waits a while for placement groups if they are all that stands in the way. */
-  private StretchFacts settled(Sites sites, Progress progress) throws IOException {
-    return Settling.await(
-        () -> StretchFacts.of(place),
+  private StretchState settled(Sites sites, Progress progress) throws IOException {
+    return ConvergenceWait.await(
+        () -> StretchState.of(place),
         facts ->
             facts.unclean() > 0 && StretchPlan.of(facts, sites).obstacles().size() == 1
                 ? Optional.of(facts.unclean() + " placement groups")
@@ -55,9 +55,9 @@ public final class Stretch {
    * @throws InvalidInput before anything is changed, with all that stands in the way
    */
   public void enable(Progress progress) throws IOException {
-    SitePlaces places = new SitePlaces(place);
+    CrushLocations places = new CrushLocations(place);
     Sites sites = places.sites();
-    StretchFacts facts = settled(sites, progress);
+    StretchState facts = settled(sites, progress);
     StretchPlan plan = StretchPlan.of(facts, sites);
     if (plan.enabled()) {
       progress.line("stretch mode is on already");
@@ -72,7 +72,7 @@ public final class Stretch {
     for (Monitor one : facts.monitors()) {
       String site = StretchPlan.site(sites, one.host()).orElse(one.name());
       if (!one.location().equals(Optional.of(site))) {
-        place.ceph("mon", "set_location", one.name(), SitePlaces.BUCKET + "=" + site);
+        place.ceph("mon", "set_location", one.name(), CrushLocations.BUCKET + "=" + site);
       }
     }
     Set<String> placed = new TreeSet<>();
@@ -84,8 +84,8 @@ public final class Stretch {
     }
     new SiteRule(place).make();
     place.ceph("mon", "set", "election_strategy", "connectivity");
-    place.ceph("mon", "enable_stretch_mode", tiebreaker, SiteRule.NAME, SitePlaces.BUCKET);
-    if (Software.before(place.json("version").path("version").asString(""), ELECTS)) {
+    place.ceph("mon", "enable_stretch_mode", tiebreaker, SiteRule.NAME, CrushLocations.BUCKET);
+    if (CephPackages.before(place.json("version").path("version").asString(""), ELECTS)) {
       place.ceph("mon", "set", "election_strategy", "classic");
     }
     place

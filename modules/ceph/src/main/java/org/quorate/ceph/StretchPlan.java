@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.quorate.ceph.StretchFacts.Monitor;
-import org.quorate.ceph.StretchFacts.Osd;
-import org.quorate.ceph.StretchFacts.Pool;
+import org.quorate.ceph.StretchState.Monitor;
+import org.quorate.ceph.StretchState.Osd;
+import org.quorate.ceph.StretchState.Pool;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Sites;
 
@@ -31,7 +31,7 @@ public record StretchPlan(
     steps = List.copyOf(steps);
   }
 
-  static StretchPlan of(StretchFacts facts, Sites sites) {
+  static StretchPlan of(StretchState facts, Sites sites) {
     if (facts.enabled()) {
       return new StretchPlan(true, List.of(), List.of(), Optional.of(facts.tiebreaker()));
     }
@@ -68,7 +68,7 @@ public record StretchPlan(
   }
 
   private static void monitors(
-      StretchFacts facts, Sites sites, List<String> away, List<String> obstacles) {
+      StretchState facts, Sites sites, List<String> away, List<String> obstacles) {
     for (Monitor one : facts.monitors()) {
       if (one.host().isEmpty()) {
         obstacles.add("monitor '" + one.name() + "' is not in the quorum: start it first");
@@ -106,7 +106,7 @@ public record StretchPlan(
     }
   }
 
-  private static void osds(StretchFacts facts, Sites sites, List<String> obstacles) {
+  private static void osds(StretchState facts, Sites sites, List<String> obstacles) {
     for (String site : sites.all().keySet()) {
       SortedSet<String> hosts = new TreeSet<>();
       for (Osd osd : facts.osds()) {
@@ -134,7 +134,7 @@ public record StretchPlan(
     }
   }
 
-  private static void pools(StretchFacts facts, List<String> obstacles) {
+  private static void pools(StretchState facts, List<String> obstacles) {
     for (Pool pool : facts.pools()) {
       if (!pool.replicated()) {
         obstacles.add(
@@ -169,7 +169,7 @@ public record StretchPlan(
     return (bytes >> 30) + " GiB";
   }
 
-  private static List<String> steps(StretchFacts facts, Sites sites, String tiebreaker) {
+  private static List<String> steps(StretchState facts, Sites sites, String tiebreaker) {
     List<String> steps = new ArrayList<>();
     for (Monitor one : facts.monitors()) {
       String site = site(sites, one.host()).orElse(one.name());

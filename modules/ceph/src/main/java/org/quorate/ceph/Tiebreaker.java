@@ -44,7 +44,7 @@ public record Tiebreaker(String address) {
    *
    * @throws InvalidInput when there is one already
    */
-  public String command(Place place) throws IOException {
+  public String command(CephNode place) throws IOException {
     requireMissing(place.json("mon", "dump"));
     Path scratch = Files.createTempDirectory("ceph-tiebreaker");
     try {
@@ -122,7 +122,7 @@ public record Tiebreaker(String address) {
   }
 
   /** Makes it over ssh. */
-  public void make(Place place, Progress progress) throws IOException, InterruptedException {
+  public void make(CephNode place, Progress progress) throws IOException, InterruptedException {
     List<String> ssh =
         new ArrayList<>(List.of("ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"));
     ssh.addAll(List.of("root@" + address, "sh"));

@@ -27,7 +27,7 @@ class ErasurePoolsTest {
   private String pools = "[]";
   private String broken = "";
   private ErasurePools erasure;
-  private Place place;
+  private CephNode place;
 
   @BeforeEach
   void fourHosts() throws IOException {
@@ -43,7 +43,7 @@ class ErasurePoolsTest {
           @Override
           public void edit(UnaryOperator<CephConfig> change) {}
         };
-    place = new Place(new NodeName("node1"), dir, dir, shared, this::run);
+    place = new CephNode(new NodeName("node1"), dir, dir, shared, this::run);
     erasure = new ErasurePools(place);
   }
 

@@ -26,7 +26,7 @@ class FirstNodeStoryTest {
   /** What fails when it is called; empty for nothing. */
   private String broken = "";
 
-  private Place place;
+  private CephNode place;
 
   @BeforeEach
   void aNodeWithCephsPrograms() throws IOException {
@@ -36,7 +36,7 @@ class FirstNodeStoryTest {
     }
     Path file = Files.createDirectories(dir.resolve("pve/priv")).resolveSibling("ceph.conf");
     place =
-        new Place(
+        new CephNode(
             new NodeName("node1"), dir.resolve("pve"), dir, new ConfigOfAFile(file), this::run);
   }
 
@@ -69,7 +69,7 @@ class FirstNodeStoryTest {
   }
 
   private void begin() throws IOException {
-    new Setup(place).begin(new Setup.Wish(Optional.empty(), Optional.empty(), true, 3, 2));
+    new CephSetup(place).begin(new CephSetup.Wish(Optional.empty(), Optional.empty(), true, 3, 2));
   }
 
   @Test
@@ -85,11 +85,11 @@ class FirstNodeStoryTest {
     assertThat(config().global("mon_host")).contains("127.0.0.1");
     assertThat(config().get("mon.node1", "public_addr")).contains("127.0.0.1");
     assertThat(place.adminKey()).exists();
-    assertThat(new Daemons(place).ids(Kind.MANAGER)).containsExactly("node1");
+    assertThat(new Daemons(place).ids(DaemonType.MANAGER)).containsExactly("node1");
     assertThat(called).contains("systemctl start ceph-mon@node1", "systemctl start ceph-mgr@node1");
     assertThatThrownBy(() -> new Monitors(place).destroy("node1", SILENT))
         .hasMessageContaining("the last monitor");
-    assertThatThrownBy(() -> new Setup(place).purge(false, SILENT))
+    assertThatThrownBy(() -> new CephSetup(place).purge(false, SILENT))
         .hasMessageContaining("'pveceph mgr destroy node1'");
   }
 
@@ -101,7 +101,7 @@ class FirstNodeStoryTest {
     assertThatThrownBy(() -> new Monitors(place).create("node1", Optional.of("127.0.0.1"), SILENT))
         .isInstanceOf(IOException.class);
     assertThat(config().text().strip()).isEqualTo(before.strip());
-    assertThat(new Daemons(place).ids(Kind.MONITOR)).isEmpty();
+    assertThat(new Daemons(place).ids(DaemonType.MONITOR)).isEmpty();
   }
 
   @Test
@@ -118,16 +118,16 @@ class FirstNodeStoryTest {
     assertThatThrownBy(() -> new Monitors(place).create("node2", Optional.of("127.0.0.1"), SILENT))
         .hasMessageContaining("another node has the monitor 'node2'");
     assertThat(config().text()).isEqualTo(before);
-    assertThat(new Daemons(place).ids(Kind.MONITOR)).isEmpty();
+    assertThat(new Daemons(place).ids(DaemonType.MONITOR)).isEmpty();
   }
 
   @Test
   void theLastMonitorGoesWhateverItIsCalled() throws Exception {
     begin();
     new Monitors(place).create("first", Optional.of("127.0.0.1"), SILENT);
-    new Daemons(place).destroy(Kind.MANAGER, "first", SILENT);
-    new Setup(place).purge(false, SILENT);
-    assertThat(new Daemons(place).ids(Kind.MONITOR)).isEmpty();
+    new Daemons(place).destroy(DaemonType.MANAGER, "first", SILENT);
+    new CephSetup(place).purge(false, SILENT);
+    assertThat(new Daemons(place).ids(DaemonType.MONITOR)).isEmpty();
     assertThat(config().sections()).isEmpty();
     assertThat(place.adminKey()).doesNotExist();
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.NodeName;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 
 /** A real Ceph gets real disks, by LVM, and gives them back; bin/test-osd runs it. */
 @SuppressWarnings("SystemOut") // a program of its own
@@ -22,15 +22,15 @@ final class OsdOfADisk {
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Path etcPve = Files.createDirectories(Path.of("/etc/pve/priv")).resolveSibling("");
-    Place place =
-        new Place(
+    CephNode place =
+        new CephNode(
             new NodeName("node1"),
             etcPve,
             Path.of("/"),
             new ConfigOfAFile(etcPve.resolve("ceph.conf")),
-            Programs.REAL);
+            ProgramRunner.REAL);
     Progress progress = System.out::println;
-    new Setup(place).begin(new Setup.Wish(Optional.empty(), Optional.empty(), true, 1, 1));
+    new CephSetup(place).begin(new CephSetup.Wish(Optional.empty(), Optional.empty(), true, 1, 1));
     new Monitors(place).create("node1", Optional.of("127.0.0.1"), progress);
     Osds osds = new Osds(place);
     osds.create(
@@ -59,12 +59,12 @@ final class OsdOfADisk {
     new Services(place).act(Services.Verb.STOP, "osd.0", false, progress);
     osds.destroy(0, true, progress);
     String left = place.programs().run(List.of("lvs", "--noheadings")).strip();
-    if (!left.isEmpty() || !new Daemons(place).ids(Kind.OSD).isEmpty()) {
+    if (!left.isEmpty() || !new Daemons(place).ids(DaemonType.OSD).isEmpty()) {
       throw new IllegalStateException("something is left: " + left);
     }
   }
 
-  private static boolean running(Place place) throws IOException {
+  private static boolean running(CephNode place) throws IOException {
     return place.json("osd", "dump").path("osds").path(0).path("up").asInt(0) == 1;
   }
 }

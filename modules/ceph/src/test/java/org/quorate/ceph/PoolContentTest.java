@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.testing.Suite;
 
 /** Destroying pools of the real Ceph that suite {@code rbd} starts. */
@@ -25,14 +25,18 @@ class PoolContentTest {
   @TempDir Path etcPve;
 
   private static String run(String line) throws IOException {
-    return Programs.REAL.run(List.of((line + " --conf " + CONFIG).split(" ", -1)));
+    return ProgramRunner.REAL.run(List.of((line + " --conf " + CONFIG).split(" ", -1)));
   }
 
   private void destroy(String pool) throws IOException {
     Path config = etcPve.resolve("ceph.conf");
     new Pools(
-            new Place(
-                new NodeName("node1"), etcPve, etcPve, new ConfigOfAFile(config), Programs.REAL))
+            new CephNode(
+                new NodeName("node1"),
+                etcPve,
+                etcPve,
+                new ConfigOfAFile(config),
+                ProgramRunner.REAL))
         .destroy(pool, false, line -> {});
   }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.testing.Suite;
 
 /** Ceph's own crushtool(8) reads the rule, and places copies by it. */
@@ -23,7 +23,7 @@ class SiteRuleTest {
   @TempDir Path dir;
 
   private static String run(String... argv) throws IOException {
-    return Programs.REAL.run(List.of(argv));
+    return ProgramRunner.REAL.run(List.of(argv));
   }
 
   @Test

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.quorate.ceph.StretchFacts.Monitor;
-import org.quorate.ceph.StretchFacts.Osd;
-import org.quorate.ceph.StretchFacts.Pool;
+import org.quorate.ceph.StretchState.Monitor;
+import org.quorate.ceph.StretchState.Osd;
+import org.quorate.ceph.StretchState.Pool;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Sites;
 import tools.jackson.databind.json.JsonMapper;
@@ -38,7 +38,7 @@ class StretchPlanTest {
 
   private StretchPlan plan() {
     return StretchPlan.of(
-        new StretchFacts(false, "", monitors, osds, pools, unclean, 100L << 30, stored), SITES);
+        new StretchState(false, "", monitors, osds, pools, unclean, 100L << 30, stored), SITES);
   }
 
   @Test
@@ -88,7 +88,7 @@ class StretchPlanTest {
   void itReadsWhereMonitorsAndDisksStand() {
     JsonMapper json = JsonMapper.shared();
     assertThat(
-            StretchFacts.monitors(
+            StretchState.monitors(
                 json.readTree(
                     """
                     {"mons":[{"name":"node1","crush_location":"{datacenter=east}"},
@@ -101,7 +101,7 @@ class StretchPlanTest {
             new Monitor("node1", "node1", Optional.of("east")),
             new Monitor("node4", "", Optional.empty()));
     assertThat(
-            StretchFacts.osds(
+            StretchState.osds(
                 json.readTree(
                     """
                     [{"id":-1,"name":"default","type":"root","children":[-5,-9]},

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.quorate.api.ApiException;
 import org.quorate.api.local.CommandLines;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.backup.Qmrestore;
 import org.quorate.cli.backup.Vzdump;
 import org.quorate.cli.hamanager.HaManager;
@@ -64,7 +64,7 @@ public final class Programs implements CommandLines {
   }
 
   @Override
-  public int run(List<String> argv, Session session) {
+  public int run(List<String> argv, CommandSession session) {
     Program program = argv.isEmpty() ? null : PROGRAMS.get(argv.getFirst());
     if (program == null) {
       session
@@ -80,7 +80,7 @@ public final class Programs implements CommandLines {
   }
 
   /** Runs a program, whether it is one of these or not. */
-  public static int run(Program program, List<String> arguments, Session session) {
+  public static int run(Program program, List<String> arguments, CommandSession session) {
     CommandSpec spec = program.spec(session, arguments);
     if (!spec.subcommands().isEmpty() && !spec.subcommands().containsKey("help")) {
       spec.addSubcommand("help", new CommandLine(new CommandLine.HelpCommand()));
@@ -105,7 +105,7 @@ public final class Programs implements CommandLines {
     return code;
   }
 
-  private static int usageError(Session session, CommandLine.ParameterException wrong) {
+  private static int usageError(CommandSession session, CommandLine.ParameterException wrong) {
     session.err().println(wrong.getMessage());
     CommandLine.UnmatchedArgumentException.printSuggestions(
         wrong, new PrintWriter(session.err(), true, StandardCharsets.UTF_8));
@@ -115,7 +115,7 @@ public final class Programs implements CommandLines {
     return FAILED;
   }
 
-  private static int failed(Session session, Exception failure) {
+  private static int failed(CommandSession session, Exception failure) {
     switch (failure) {
       case ApiException refused -> {
         String sentence = refused.sentence().strip();

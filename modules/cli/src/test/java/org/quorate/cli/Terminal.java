@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.Method;
+import org.quorate.api.local.CommandSession;
 import org.quorate.api.local.LocalCalls;
-import org.quorate.api.local.Session;
 import org.quorate.model.NodeName;
 
 /** A terminal and a daemon of a test: what was typed, what was called, what was shown. */
-final class Terminal implements Session {
+final class Terminal implements CommandSession {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private final PrintStream outStream = new PrintStream(out, true, StandardCharsets.UTF_8);

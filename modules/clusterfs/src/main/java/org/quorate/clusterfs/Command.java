@@ -62,7 +62,8 @@ public sealed interface Command {
 
   /**
    * The {@link Persist} that follows overwrites these changes, which this node had and the cluster
-   * does not keep ({@link org.quorate.clusterfs.tree.Discarding}): to be kept aside, and announced.
+   * does not keep ({@link org.quorate.clusterfs.tree.DiscardFinder}): to be kept aside, and
+   * announced.
    */
   record Discarded(List<DiscardedFile> files) implements Command {}
 

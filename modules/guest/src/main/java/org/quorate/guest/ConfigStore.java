@@ -27,7 +27,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * The configuration files {@code nodes/NODE/qemu-server/ID.conf}. The directory a file is in
@@ -150,7 +150,7 @@ public class ConfigStore {
    */
   public void conclude(VmId vmid, VmConfig config) throws IOException {
     long end = System.nanoTime() + PATIENCE.toNanos();
-    Whole.run(
+    Uninterruptible.run(
         () -> {
           while (true) {
             try {

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 
 /**
  * Debian's nfs-ganesha with its port mapper, in a network of their own that only this machine
@@ -80,7 +80,7 @@ public final class NfsServer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try {
-      Programs.REAL.run(List.of("ip", "link", "delete", "qnfs0"));
+      ProgramRunner.REAL.run(List.of("ip", "link", "delete", "qnfs0"));
     } finally {
       program.destroyForcibly();
     }

@@ -55,12 +55,12 @@ public record Answers(
   /**
    * How asking for the lock ended.
    *
-   * @throws Unanswered when it was not asked yet
+   * @throws AnswerNeeded when it was not asked yet
    */
   public LockAnswer lock(LockName lock, Set<NodeName> breakIfHeldBy) {
     LockAnswer answer = locks.get(lock);
     if (answer == null) {
-      throw new Unanswered(new Question.TakeLock(lock, breakIfHeldBy));
+      throw new AnswerNeeded(new Question.TakeLock(lock, breakIfHeldBy));
     }
     return answer;
   }
@@ -68,11 +68,11 @@ public record Answers(
   /**
    * The lines taken from {@code ha/crm_commands}.
    *
-   * @throws Unanswered when they were not asked for yet
+   * @throws AnswerNeeded when they were not asked for yet
    */
   public CommandBatch takenCommands() {
     if (commands == null) {
-      throw new Unanswered(new Question.TakeCommandLines());
+      throw new AnswerNeeded(new Question.TakeCommandLines());
     }
     return commands;
   }

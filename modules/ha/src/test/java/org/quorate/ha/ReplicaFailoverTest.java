@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.ha.files.StorageAbsences;
+import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.config.Sites;
 
@@ -119,7 +119,7 @@ class ReplicaFailoverTest {
       case "maintenance" -> cluster.stage.queue.add("enable-node-maintenance node4");
       case "offline" -> cluster.fail("node4");
       case "restricted" -> cluster.append("storage.cfg", "\tnodes node2,node3\n");
-      case "unreachable" -> cluster.absences.put("node4", new StorageAbsences(Map.of("nas", 70L)));
+      case "unreachable" -> cluster.absences.put("node4", new StorageOutages(Map.of("nas", 70L)));
       default -> cluster.memoryGib.put("node4", 4L);
     }
     cluster.settle();

@@ -17,15 +17,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import org.quorate.ha.explain.Explainer;
 import org.quorate.ha.explain.Explanation;
-import org.quorate.ha.explain.NodeSentences;
-import org.quorate.ha.explain.Why;
+import org.quorate.ha.explain.NodeText;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.SituationFiles;
-import org.quorate.ha.files.StorageAbsences;
+import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.ForecastData;
-import org.quorate.ha.forecast.Pace;
+import org.quorate.ha.forecast.ForecastTimings;
 import org.quorate.ha.scheduling.NodeLoad;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.RequestedState;
@@ -50,7 +50,7 @@ final class ReplicatedCluster implements AutoCloseable {
   final Map<String, Long> memoryGib = new HashMap<>();
 
   /** What nodes publish about unreachable storages. */
-  final Map<String, StorageAbsences> absences = new HashMap<>();
+  final Map<String, StorageOutages> absences = new HashMap<>();
 
   private final Path root;
 
@@ -197,7 +197,7 @@ final class ReplicatedCluster implements AutoCloseable {
               }
 
               @Override
-              public Optional<StorageAbsences> absences(NodeName node) {
+              public Optional<StorageOutages> absences(NodeName node) {
                 return Optional.ofNullable(absences.get(node.value()));
               }
 
@@ -210,8 +210,8 @@ final class ReplicatedCluster implements AutoCloseable {
 
   /** Everything that {@code why} says, a line each. */
   String why(int vmid) throws IOException {
-    Why.Facts facts =
-        new Why.Facts(
+    Explainer.Facts facts =
+        new Explainer.Facts(
             true,
             true,
             Map.of(),
@@ -221,9 +221,9 @@ final class ReplicatedCluster implements AutoCloseable {
             "",
             now(),
             Optional.empty());
-    Explanation why = Why.of(situation(), sid("vm:" + vmid), facts);
+    Explanation why = Explainer.of(situation(), sid("vm:" + vmid), facts);
     List<String> lines = new ArrayList<>(why.because());
-    why.nodes().forEach(line -> lines.add(NodeSentences.joined(List.of(line))));
+    why.nodes().forEach(line -> lines.add(NodeText.joined(List.of(line))));
     lines.addAll(why.waitsFor());
     lines.addAll(why.next());
     return String.join("\n", lines);
@@ -231,7 +231,7 @@ final class ReplicatedCluster implements AutoCloseable {
 
   Map<String, Object> forecastData(String... lost) throws IOException {
     Set<NodeName> nodes = new TreeSet<>(Arrays.stream(lost).map(Stage::node).toList());
-    return ForecastData.of(Forecast.of(situation(), nodes, Pace.WATCHING));
+    return ForecastData.of(Forecast.of(situation(), nodes, ForecastTimings.WATCHING));
   }
 
   String forecast(String... lost) throws IOException {

@@ -83,7 +83,7 @@ final class Stage {
   boolean rechecks;
 
   /** What every CRM has observed between its rounds. */
-  Attendance attendance = Attendance.UNKNOWN;
+  PresenceHistory attendance = PresenceHistory.UNKNOWN;
 
   /** What the daemon adds to the status that its LRM decided. */
   UnaryOperator<LrmStatus> signed = UnaryOperator.identity();

@@ -29,7 +29,8 @@ class UnresponsiveStoryTest {
 
   private void unresponsive(String... nodes) {
     stage.attendance =
-        new Attendance(Map.of(), Arrays.stream(nodes).map(Stage::node).collect(Collectors.toSet()));
+        new PresenceHistory(
+            Map.of(), Arrays.stream(nodes).map(Stage::node).collect(Collectors.toSet()));
   }
 
   /** Its lease ends the guests that it knows. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.storage.block.BlockStorage;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.block.RealCeph;
 import org.quorate.storage.block.RealHost;
 import org.quorate.storage.block.SimulatedCeph;
@@ -105,7 +105,7 @@ class StorageContractTest {
   @AfterEach
   void unmount() throws IOException {
     if (mounted) {
-      Programs.REAL.run(List.of("umount", files().toString()));
+      ProgramRunner.REAL.run(List.of("umount", files().toString()));
     }
   }
 
@@ -113,10 +113,10 @@ class StorageContractTest {
   private void mount(StorageDefinition definition) throws IOException {
     Path secrets = Files.createDirectories(dir.resolve("priv/storage"));
     Files.writeString(secrets.resolve("store.pw"), "username=root\npassword=secret\n");
-    new Mounts(Programs.REAL, Path.of("/proc/self/mountinfo"), secrets.getParent(), dir)
+    new Mounts(ProgramRunner.REAL, Path.of("/proc/self/mountinfo"), secrets.getParent(), dir)
         .require(definition);
     mounted = true;
-    Programs.REAL.run(List.of("rm", "-rf", images().toString()));
+    ProgramRunner.REAL.run(List.of("rm", "-rf", images().toString()));
     Files.createDirectory(images());
   }
 

@@ -14,7 +14,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.block.BlockStorage;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.mount.Mounts;
 
 /** Which programs a storage calls and how it reads them, by what they write on a host. */
@@ -30,7 +30,7 @@ class StorageTypesTest {
 
   private final List<String> called = new ArrayList<>();
 
-  private Programs answering(String program, String output) {
+  private ProgramRunner answering(String program, String output) {
     return argv -> {
       called.add(String.join(" ", argv));
       return argv.getFirst().equals(program) ? output : "";

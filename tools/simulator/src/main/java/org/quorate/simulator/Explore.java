@@ -15,8 +15,8 @@ import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.ForecastData;
 import org.quorate.ha.forecast.ForecastText;
+import org.quorate.ha.forecast.ForecastTimings;
 import org.quorate.ha.forecast.Forecasts;
-import org.quorate.ha.forecast.Pace;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -107,7 +107,8 @@ final class Explore implements Callable<Integer> {
   }
 
   private List<Forecast> forecasts(Situation situation) {
-    Forecasts forecasts = new Forecasts(situation, rounds ? Pace.ROUNDS : Pace.WATCHING);
+    Forecasts forecasts =
+        new Forecasts(situation, rounds ? ForecastTimings.ROUNDS : ForecastTimings.WATCHING);
     List<Forecast> all = new ArrayList<>();
     if (!lose.isEmpty()) {
       all.add(forecasts.losing(nodes(lose, situation)));

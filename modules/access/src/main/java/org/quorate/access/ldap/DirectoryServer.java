@@ -10,7 +10,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.quorate.model.config.Section;
 import org.quorate.model.tls.HostTrust;
-import org.quorate.model.tls.UnprovenTls;
+import org.quorate.model.tls.UnverifiedTls;
 
 /**
  * How a realm's directory is reached, read from its section of domains.cfg.
@@ -69,6 +69,6 @@ record DirectoryServer(
 
   SSLContext trust() throws IOException {
     KeyManager[] keys = proof.isPresent() ? proof.get().managers() : new KeyManager[0];
-    return verify ? HostTrust.context(authorities, keys) : UnprovenTls.context(keys);
+    return verify ? HostTrust.context(authorities, keys) : UnverifiedTls.context(keys);
   }
 }

@@ -8,14 +8,14 @@ import org.quorate.model.config.FileNotice;
 /** Tells when a file of second factors is damaged, and what follows from it. */
 public final class FactorNotices {
   /** The files, below {@code /etc/pve}. */
-  public static final List<String> PATHS = List.of(ForeignFactors.PATH, SecondFactors.PATH);
+  public static final List<String> PATHS = List.of(ProxmoxFactors.PATH, SecondFactors.PATH);
 
   private FactorNotices() {}
 
   /** The notices for the text of one of {@link #PATHS}. */
   public static List<FileNotice> of(String path, String text) {
-    if (path.equals(ForeignFactors.PATH)) {
-      return ForeignFactors.read(text).isPresent()
+    if (path.equals(ProxmoxFactors.PATH)) {
+      return ProxmoxFactors.read(text).isPresent()
           ? List.of()
           : damaged(path, "only users whose second factors were set here can log in");
     }

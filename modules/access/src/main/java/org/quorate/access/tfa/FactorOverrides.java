@@ -35,9 +35,9 @@ final class FactorOverrides {
 
   FactorOverrides(AccessStore files) {
     this.files = files;
-    String foreign = files.text(ForeignFactors.PATH);
+    String foreign = files.text(ProxmoxFactors.PATH);
     recorded = parse(files.text(PATH));
-    entries = ForeignFactors.entries(foreign);
+    entries = ProxmoxFactors.entries(foreign);
     damaged = entries.isPresent() ? ABSENT : digest(foreign);
   }
 

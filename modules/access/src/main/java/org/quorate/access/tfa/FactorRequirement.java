@@ -49,7 +49,7 @@ public sealed interface FactorRequirement {
   private static FactorRequirement ofProxmoxVe(AccessStore files, UserId user, boolean required) {
     Optional<Map<String, List<Factor>>> file = SecondFactors.foreign(files);
     if (file.isEmpty()) {
-      return new Unsatisfiable(ForeignFactors.PATH + " is damaged: repair or remove it");
+      return new Unsatisfiable(ProxmoxFactors.PATH + " is damaged: repair or remove it");
     }
     List<Factor> listed = file.get().get(user.toString());
     FactorRequirement found = among(listed == null ? List.of() : listed, required);

@@ -130,7 +130,7 @@ public final class SecondFactors {
 
   /** The factors of Proxmox VE; empty when their file is damaged. */
   static Optional<Map<String, List<Factor>>> foreign(AccessStore files) {
-    return ForeignFactors.read(files.text(ForeignFactors.PATH));
+    return ProxmoxFactors.read(files.text(ProxmoxFactors.PATH));
   }
 
   /** Takes all factors of users who are deleted: the next one of such a name is someone else. */

@@ -17,7 +17,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.reserve.Reserves;
+import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.model.UserId;
 
 /** {@code /access/acl}: who was given what, and {@code /access/permissions}: what follows. */
@@ -131,7 +131,7 @@ final class AclMethods implements MethodSet {
       editor.revoke(assignment);
     } else {
       boolean managesPath = call.may(AccessPath.known(assignment.path()), "Permissions.Modify");
-      editor.grant(assignment, new Grantor(managesPath, Reserves.isAdministrator(call)));
+      editor.grant(assignment, new Grantor(managesPath, ReserveQuotas.isAdministrator(call)));
     }
     return null;
   }

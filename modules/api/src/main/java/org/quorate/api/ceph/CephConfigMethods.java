@@ -14,8 +14,8 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.CephView;
+import org.quorate.ceph.CephNode;
 import org.quorate.ceph.ClusterLog;
-import org.quorate.ceph.Place;
 import org.quorate.ceph.status.ConfigValues;
 import org.quorate.model.config.CephConfig;
 import tools.jackson.databind.JsonNode;
@@ -27,9 +27,9 @@ final class CephConfigMethods {
   private static final String WORD = "[A-Za-z0-9_.-]+";
   private static final String SETTING = WORD + ":" + WORD;
 
-  private final Place place;
+  private final CephNode place;
 
-  CephConfigMethods(Place place) {
+  CephConfigMethods(CephNode place) {
     this.place = place;
   }
 

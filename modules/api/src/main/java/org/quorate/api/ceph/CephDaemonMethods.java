@@ -11,19 +11,19 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ceph.CephNode;
+import org.quorate.ceph.DaemonType;
 import org.quorate.ceph.Daemons;
 import org.quorate.ceph.FileSystems;
-import org.quorate.ceph.Kind;
 import org.quorate.ceph.Monitors;
-import org.quorate.ceph.Place;
 import org.quorate.ceph.status.DaemonStatus;
 import org.quorate.operations.tasks.TaskBody;
 
 /** Monitors, managers and metadata servers. */
 final class CephDaemonMethods {
-  private final Place place;
+  private final CephNode place;
 
-  CephDaemonMethods(Place place) {
+  CephDaemonMethods(CephNode place) {
     this.place = place;
   }
 
@@ -58,13 +58,13 @@ final class CephDaemonMethods {
             "Make a manager on a node.",
             Parameters.none(),
             "cephcreatemgr",
-            (call, id) -> log -> new Daemons(place).create(Kind.MANAGER, id, log::line)));
+            (call, id) -> log -> new Daemons(place).create(DaemonType.MANAGER, id, log::line)));
     methods.add(
         destroy(
             "mgr/{id}",
             "Remove a node's manager.",
             "cephdestroymgr",
-            (call, id) -> log -> new Daemons(place).destroy(Kind.MANAGER, id, log::line)));
+            (call, id) -> log -> new Daemons(place).destroy(DaemonType.MANAGER, id, log::line)));
     methods.add(
         create(
             "mds/{name}",
@@ -78,7 +78,7 @@ final class CephDaemonMethods {
             "cephcreatemds",
             (call, id) ->
                 log -> {
-                  new Daemons(place).create(Kind.METADATA, id, log::line);
+                  new Daemons(place).create(DaemonType.METADATA, id, log::line);
                   if (call.flag("hotstandby", false)) {
                     new FileSystems(place).followClosely(log::line);
                   }
@@ -88,7 +88,7 @@ final class CephDaemonMethods {
             "mds/{name}",
             "Remove a node's metadata server.",
             "cephdestroymds",
-            (call, id) -> log -> new Daemons(place).destroy(Kind.METADATA, id, log::line)));
+            (call, id) -> log -> new Daemons(place).destroy(DaemonType.METADATA, id, log::line)));
     return methods;
   }
 

@@ -14,8 +14,8 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ceph.CephNode;
 import org.quorate.ceph.OsdFlags;
-import org.quorate.ceph.Place;
 
 /** Flags: what Ceph is told to leave undone, such as while a node is worked on. */
 final class CephFlagMethods {
@@ -25,7 +25,7 @@ final class CephFlagMethods {
 
   private final OsdFlags flags;
 
-  CephFlagMethods(Place place) {
+  CephFlagMethods(CephNode place) {
     this.flags = new OsdFlags(place);
   }
 

@@ -21,13 +21,13 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ceph.CephNode;
+import org.quorate.ceph.CephPackages;
+import org.quorate.ceph.CephSetup;
+import org.quorate.ceph.DaemonSafetyCheck;
+import org.quorate.ceph.DaemonType;
 import org.quorate.ceph.Health;
-import org.quorate.ceph.Kind;
-import org.quorate.ceph.Place;
-import org.quorate.ceph.Safety;
 import org.quorate.ceph.Services;
-import org.quorate.ceph.Setup;
-import org.quorate.ceph.Software;
 import org.quorate.ceph.status.CephJson;
 import org.quorate.ceph.status.DaemonStatus;
 import org.quorate.storage.config.StorageFile;
@@ -38,10 +38,10 @@ public final class CephMethods implements MethodSet {
   private static final Type NETWORK = Type.matching("[0-9a-fA-F.:]{2,45}/[0-9]{1,3}");
   private static final Type SERVICE = Type.matching("[A-Za-z0-9_.@-]{1,80}");
 
-  private final Place place;
+  private final CephNode place;
   private final StorageFile storages;
 
-  public CephMethods(Place place, StorageFile storages) {
+  public CephMethods(CephNode place, StorageFile storages) {
     this.place = place;
     this.storages = storages;
   }
@@ -135,15 +135,17 @@ public final class CephMethods implements MethodSet {
             .build(),
         Permission.on("/", "Sys.Audit"),
         call -> {
-          Kind kind =
-              Arrays.stream(Kind.values())
+          DaemonType kind =
+              Arrays.stream(DaemonType.values())
                   .filter(one -> one.word().equals(call.string("service")))
                   .findFirst()
                   .orElseThrow();
-          var action = Safety.Action.valueOf(call.string("action").toUpperCase(Locale.ROOT));
+          var action =
+              DaemonSafetyCheck.Action.valueOf(call.string("action").toUpperCase(Locale.ROOT));
           String typed = call.string("id");
-          String id = kind == Kind.OSD ? Integer.toString(CephOsdMethods.number(typed)) : typed;
-          var obstacle = new Safety(place).obstacle(kind, List.of(id), action);
+          String id =
+              kind == DaemonType.OSD ? Integer.toString(CephOsdMethods.number(typed)) : typed;
+          var obstacle = new DaemonSafetyCheck(place).obstacle(kind, List.of(id), action);
           Map<String, Object> answer =
               new LinkedHashMap<>(Map.of("safe", obstacle.isEmpty() ? 1 : 0));
           obstacle.ifPresent(why -> answer.put("status", why));
@@ -169,9 +171,9 @@ public final class CephMethods implements MethodSet {
   }
 
   private @Nullable Object begun(Call call) throws IOException {
-    new Setup(place)
+    new CephSetup(place)
         .begin(
-            new Setup.Wish(
+            new CephSetup.Wish(
                 call.optional("network"),
                 call.optional("cluster-network"),
                 !call.flag("disable_cephx", false),
@@ -196,7 +198,7 @@ public final class CephMethods implements MethodSet {
                     "cephinstall",
                     "",
                     call.user(),
-                    log -> Software.install(place, call.optional("version"), log::line))
+                    log -> CephPackages.install(place, call.optional("version"), log::line))
                 .toString());
   }
 
@@ -216,7 +218,7 @@ public final class CephMethods implements MethodSet {
                     "cephpurge",
                     "",
                     call.user(),
-                    log -> new Setup(place).purge(call.flag("logs", false), log::line))
+                    log -> new CephSetup(place).purge(call.flag("logs", false), log::line))
                 .toString());
   }
 

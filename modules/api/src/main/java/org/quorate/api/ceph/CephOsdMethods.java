@@ -14,9 +14,9 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ceph.CephNode;
 import org.quorate.ceph.OsdVolumes;
 import org.quorate.ceph.Osds;
-import org.quorate.ceph.Place;
 import org.quorate.ceph.status.OsdStatus;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -27,9 +27,9 @@ final class CephOsdMethods {
   private static final String ONE = ALL + "/{osdid}";
   private static final Type DEVICE = Type.matching("/[^\\p{Cntrl}]{1,255}");
 
-  private final Place place;
+  private final CephNode place;
 
-  CephOsdMethods(Place place) {
+  CephOsdMethods(CephNode place) {
     this.place = place;
   }
 

@@ -15,8 +15,8 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ceph.CephNode;
 import org.quorate.ceph.ErasurePools;
-import org.quorate.ceph.Place;
 import org.quorate.ceph.PoolStorages;
 import org.quorate.ceph.Pools;
 import org.quorate.ceph.Progress;
@@ -32,10 +32,10 @@ final class CephPoolMethods {
   private static final Type APPLICATION = Type.oneOf("rbd", "cephfs", "rgw");
   private static final int GROUPS = 128;
 
-  private final Place place;
+  private final CephNode place;
   private final PoolStorages storages;
 
-  CephPoolMethods(Place place, StorageFile storages) {
+  CephPoolMethods(CephNode place, StorageFile storages) {
     this.place = place;
     this.storages = new PoolStorages(place, storages);
   }

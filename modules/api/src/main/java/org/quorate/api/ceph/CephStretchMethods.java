@@ -12,7 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.ceph.Place;
+import org.quorate.ceph.CephNode;
 import org.quorate.ceph.Stretch;
 import org.quorate.ceph.StretchPlan;
 import org.quorate.ceph.Tiebreaker;
@@ -21,9 +21,9 @@ import org.quorate.ceph.Tiebreaker;
 final class CephStretchMethods {
   private static final String PATH = "/cluster/ceph/stretch";
 
-  private final Place place;
+  private final CephNode place;
 
-  CephStretchMethods(Place place) {
+  CephStretchMethods(CephNode place) {
     this.place = place;
   }
 

@@ -15,7 +15,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Request;
@@ -38,7 +38,7 @@ public final class AuthorityMethods implements MethodSet {
 
   private final NodeName self;
   private final Supplier<Optional<Word>> own;
-  private final OtherNodes others;
+  private final NodeForwarder others;
   final AuthorityKeeper keeper;
 
   /**
@@ -49,7 +49,7 @@ public final class AuthorityMethods implements MethodSet {
       ClusterFsClient clusterFs,
       NodeName self,
       Supplier<Optional<Word>> own,
-      OtherNodes others,
+      NodeForwarder others,
       InstantSource clock) {
     this(files, new ClusterState(clusterFs), self, own, others, clock, LIMIT);
   }
@@ -62,7 +62,7 @@ public final class AuthorityMethods implements MethodSet {
       ClusterState state,
       NodeName self,
       Supplier<Optional<Word>> own,
-      OtherNodes others,
+      NodeForwarder others,
       InstantSource clock,
       Duration limit) {
     this.self = self;

@@ -32,7 +32,7 @@ import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
-import org.quorate.corosync.status.Outside;
+import org.quorate.corosync.status.IsolationReason;
 import org.quorate.model.NodeName;
 
 /** {@code /cluster/config/**}: create, join, look at and change the list of nodes. */
@@ -71,7 +71,7 @@ public final class ClusterConfigMethods implements MethodSet {
         departure,
         HostLinks.OF_THIS_HOST,
         RestServer.Listen.PORT,
-        Outside.ofThisNode());
+        IsolationReason.ofThisNode());
   }
 
   /**
@@ -87,7 +87,7 @@ public final class ClusterConfigMethods implements MethodSet {
       Departure departure,
       HostLinks host,
       int peerPort,
-      Outside outside) {
+      IsolationReason outside) {
     this.files = files;
     this.self = self;
     this.host = host;

@@ -12,7 +12,7 @@ import org.quorate.corosync.conf.CorosyncText;
 import org.quorate.corosync.renewal.NodeReport;
 import org.quorate.corosync.renewal.Renewal;
 import org.quorate.corosync.renewal.Verdict;
-import org.quorate.corosync.status.Outside;
+import org.quorate.corosync.status.IsolationReason;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.slf4j.Logger;
@@ -41,7 +41,7 @@ public final class ConfigurationRenewal implements AutoCloseable {
   private final Services services;
   private final ClusterState state;
   private final OtherMembers others;
-  private final Outside outside;
+  private final IsolationReason outside;
   private final Thread thread;
 
   /** When the next question is due, on the monotonic clock; reset while there is quorum. */
@@ -62,7 +62,7 @@ public final class ConfigurationRenewal implements AutoCloseable {
     this.services = services;
     this.state = state;
     this.others = new OtherMembers(line);
-    this.outside = new Outside(run);
+    this.outside = new IsolationReason(run);
     this.thread = Thread.ofPlatform().daemon().name("corosync-conf").unstarted(this::run);
   }
 

@@ -18,7 +18,7 @@ import org.quorate.api.cluster.join.OwnAddress;
 import org.quorate.api.pki.Fingerprint;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
-import org.quorate.corosync.status.Outside;
+import org.quorate.corosync.status.IsolationReason;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Secret;
@@ -53,7 +53,7 @@ final class Joining {
   private final int peerPort;
   private final Membership membership;
   private final Unfinished unfinished;
-  private final Outside outside;
+  private final IsolationReason outside;
 
   Joining(
       ClusterFiles files,
@@ -62,7 +62,7 @@ final class Joining {
       int peerPort,
       Membership membership,
       Unfinished unfinished,
-      Outside outside) {
+      IsolationReason outside) {
     this.outside = outside;
     this.files = files;
     this.self = self;

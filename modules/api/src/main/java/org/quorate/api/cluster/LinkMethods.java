@@ -13,7 +13,7 @@ import org.quorate.api.Call;
 import org.quorate.api.Caller;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Request;
@@ -45,16 +45,16 @@ public final class LinkMethods implements MethodSet {
   }
 
   private final SharedConfiguration configuration;
-  private final OtherNodes others;
+  private final NodeForwarder others;
   private final NodeName self;
   private final Here here;
   private final LinkChange change;
 
-  public LinkMethods(SharedConfiguration configuration, OtherNodes others, NodeName self) {
+  public LinkMethods(SharedConfiguration configuration, NodeForwarder others, NodeName self) {
     this(configuration, others, self, LinkMethods::own);
   }
 
-  LinkMethods(SharedConfiguration configuration, OtherNodes others, NodeName self, Here here) {
+  LinkMethods(SharedConfiguration configuration, NodeForwarder others, NodeName self, Here here) {
     this.here = here;
     this.configuration = configuration;
     this.others = others;

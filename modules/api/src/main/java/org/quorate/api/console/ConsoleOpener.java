@@ -10,5 +10,5 @@ public interface ConsoleOpener {
    * @param request for {@code …/vncwebsocket}, checked
    * @throws IOException when the console does not answer
    */
-  ConsoleEnd open(Request request) throws IOException;
+  ConsoleBackend open(Request request) throws IOException;
 }

@@ -11,15 +11,15 @@ import java.util.Optional;
 import org.quorate.model.local.LocalSocket;
 
 /** A guest's screen or serial port, opened for one client. */
-final class ConsoleSocket implements ConsoleEnd {
+final class ConsoleSocket implements ConsoleBackend {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final int PIECE_BYTES = 64 * 1024;
 
-  private final Console console;
+  private final ConsoleTicket console;
   private final SocketChannel channel;
   private final Optional<TerminalStream> terminal;
 
-  private ConsoleSocket(Console console, Path socket, Optional<TerminalStream> terminal)
+  private ConsoleSocket(ConsoleTicket console, Path socket, Optional<TerminalStream> terminal)
       throws IOException {
     this.console = console;
     this.terminal = terminal;
@@ -31,12 +31,13 @@ final class ConsoleSocket implements ConsoleEnd {
    *
    * @throws IOException when the guest has ended, or somebody else holds its port
    */
-  static ConsoleEnd open(Console console) throws IOException {
+  static ConsoleBackend open(ConsoleTicket console) throws IOException {
     return switch (console.shown()) {
-      case Shown.Screen(Path socket) -> new ConsoleSocket(console, socket, Optional.empty());
-      case Shown.SerialPort(Path socket) ->
+      case ConsoleTarget.Screen(Path socket) ->
+          new ConsoleSocket(console, socket, Optional.empty());
+      case ConsoleTarget.SerialPort(Path socket) ->
           new ConsoleSocket(console, socket, Optional.of(new TerminalStream(console)));
-      case Shown.Shell(List<String> getty) -> new ShellTerminal(console, getty);
+      case ConsoleTarget.Shell(List<String> getty) -> new ShellTerminal(console, getty);
     };
   }
 

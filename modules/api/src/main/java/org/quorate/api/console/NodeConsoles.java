@@ -16,21 +16,21 @@ public final class NodeConsoles implements ConsoleOpener {
   /** Asks another node for a console. */
   @FunctionalInterface
   public interface Others {
-    ConsoleEnd open(NodeName node, Request request) throws IOException;
+    ConsoleBackend open(NodeName node, Request request) throws IOException;
   }
 
   private final NodeName me;
-  private final Consoles consoles;
+  private final ConsoleTickets consoles;
   private final Others others;
 
-  public NodeConsoles(NodeName me, Consoles consoles, Others others) {
+  public NodeConsoles(NodeName me, ConsoleTickets consoles, Others others) {
     this.me = me;
     this.consoles = consoles;
     this.others = others;
   }
 
   @Override
-  public ConsoleEnd open(Request request) throws IOException {
+  public ConsoleBackend open(Request request) throws IOException {
     Matcher path = PATH.matcher(request.path());
     if (!path.matches()) {
       throw new IOException("'" + request.path() + "' is no console");
@@ -44,7 +44,7 @@ public final class NodeConsoles implements ConsoleOpener {
     if (user == null) {
       throw new ApiException(401, "No ticket");
     }
-    Console console =
+    ConsoleTicket console =
         consoles.take(
             "/nodes/" + me + path.group(2),
             user,

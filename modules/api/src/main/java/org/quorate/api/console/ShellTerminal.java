@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.host.terminal.PseudoTerminal;
 
 /** Connects one client's terminal stream to a shell of this node. */
-final class ShellTerminal implements ConsoleEnd {
+final class ShellTerminal implements ConsoleBackend {
 
   private static final int PIECE_BYTES = 64 * 1024;
   private static final int LOOK_MS = 200;
 
-  private final Console console;
+  private final ConsoleTicket console;
   private final TerminalStream stream;
   private final PseudoTerminal terminal;
 
@@ -38,7 +38,7 @@ final class ShellTerminal implements ConsoleEnd {
    *
    * @param command without the terminal's name and type
    */
-  ShellTerminal(Console console, List<String> command) throws IOException {
+  ShellTerminal(ConsoleTicket console, List<String> command) throws IOException {
     this.console = console;
     stream = new TerminalStream(console);
     size = stream.size();

@@ -26,7 +26,7 @@ final class TerminalStream {
 
   record Size(int columns, int rows) {}
 
-  TerminalStream(Console console) {
+  TerminalStream(ConsoleTicket console) {
     greeting = console.user() + ":" + console.ticket().reveal();
   }
 
@@ -41,7 +41,7 @@ final class TerminalStream {
   }
 
   /** As {@link #take(byte[])}; a client that has just said who it is hears "OK". */
-  byte[] take(byte[] piece, ConsoleEnd.Client client) throws IOException {
+  byte[] take(byte[] piece, ConsoleBackend.Client client) throws IOException {
     boolean known = greeted;
     byte[] input = take(piece);
     if (!known && greeted) {

@@ -17,13 +17,14 @@ import org.quorate.model.UserId;
 
 /** {@code /access/vncticket}: programs that carry consoles themselves ask whose a ticket is. */
 public final class TicketMethods implements MethodSet {
-  private final Consoles consoles;
+  private final ConsoleTickets consoles;
   private final BiFunction<UserId, String, Set<String>> privileges;
 
   /**
    * @param privileges that a user has on a path; none when the user is disabled or has expired
    */
-  public TicketMethods(Consoles consoles, BiFunction<UserId, String, Set<String>> privileges) {
+  public TicketMethods(
+      ConsoleTickets consoles, BiFunction<UserId, String, Set<String>> privileges) {
     this.consoles = consoles;
     this.privileges = privileges;
   }

@@ -58,7 +58,7 @@ import org.quorate.api.cluster.departure.Departure;
 import org.quorate.api.cluster.witness.WitnessMethods;
 import org.quorate.api.cluster.witness.WitnessUpkeep;
 import org.quorate.api.cluster.witness.WitnessWatch;
-import org.quorate.api.console.Consoles;
+import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.console.TicketMethods;
 import org.quorate.api.disks.DiskMethods;
 import org.quorate.api.hardware.CpuModelMethods;
@@ -109,7 +109,7 @@ import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
 import org.quorate.api.replication.ReplicationJobs;
 import org.quorate.api.replication.ReplicationMethods;
-import org.quorate.api.reserve.Reserves;
+import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.rest.RestServer;
 import org.quorate.api.services.Systemctl;
 import org.quorate.api.storage.ImportMethods;
@@ -117,9 +117,9 @@ import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.tasks.OperationMethods;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.ceph.CephFile;
-import org.quorate.ceph.MonitorUpkeep;
-import org.quorate.ceph.Place;
-import org.quorate.ceph.Safety;
+import org.quorate.ceph.CephNode;
+import org.quorate.ceph.DaemonSafetyCheck;
+import org.quorate.ceph.MonitorStandbyService;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsView;
@@ -147,7 +147,7 @@ import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.tasks.TaskList;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -171,10 +171,10 @@ public final class ApiDaemon implements AutoCloseable {
 
   private final Scheduler scheduler;
   private final Journal journal;
-  private final HttpsDoor https;
+  private final HttpsEndpoint https;
   private final AccessStore users;
   private final Sessions sessions;
-  private final Consoles consoles = new Consoles(System::nanoTime);
+  private final ConsoleTickets consoles = new ConsoleTickets(System::nanoTime);
   private final MethodTable table;
   private final Dispatcher dispatcher;
   private final LocalServer local;
@@ -186,7 +186,7 @@ public final class ApiDaemon implements AutoCloseable {
   private final Closeable interrupted;
   private final Closeable authorityKept;
   private final ClockWatch clocks;
-  private final MonitorUpkeep cephMonitors;
+  private final MonitorStandbyService cephMonitors;
   private final List<Thread> watching;
 
   /** Starts everything but HTTPS, which {@link #serve} opens when there are keys. */
@@ -211,7 +211,7 @@ public final class ApiDaemon implements AutoCloseable {
             tasks::report);
     Host host = new Host(Path.of("/proc"), Path.of("/"));
     Storages storages = new Storages(settings.etcPve().resolve("storage.cfg"), settings.node());
-    https = new HttpsDoor(settings, cluster);
+    https = new HttpsEndpoint(settings, cluster);
     QuorumNow quorum =
         new QuorumNow(
             new ClusterFsClient(settings.clusterFsSocket(), QUORUM_LIMIT),
@@ -356,22 +356,22 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new HistoryMethods(clusterFs, settings.node(), settings.etcPve()));
 
     methods.add(new ConfigNotices(ha.files()));
-    Place ceph =
-        new Place(
+    CephNode ceph =
+        new CephNode(
             settings.node(),
             settings.etcPve(),
             Path.of("/"),
             new CephFile(tree, fileLocks::hold),
-            Programs.REAL);
+            ProgramRunner.REAL);
     cephMonitors =
-        new MonitorUpkeep(
+        new MonitorStandbyService(
             ceph,
             settings.run().resolve("quorate"),
             () -> {
               ClusterInfo here = clusterFs.info();
               return !here.clustered() || here.quorate();
             });
-    methods.addAll(ha.methods(new Safety(ceph)::withoutNode, this::asked));
+    methods.addAll(ha.methods(new DaemonSafetyCheck(ceph)::withoutNode, this::asked));
     methods.add(
         new QemuMethods(
             guests,
@@ -440,7 +440,7 @@ public final class ApiDaemon implements AutoCloseable {
             guestSettings.locks(),
             nodeConfig,
             line -> clusterLog(clusterFs, SYSLOG_ERROR, line));
-    table = new MethodTable(methods, users, new Reserves(tree));
+    table = new MethodTable(methods, users, new ReserveQuotas(tree));
     dispatcher = new Dispatcher(settings.node(), table, tasks, https, clusterFs::onBehalf);
 
     publisher =

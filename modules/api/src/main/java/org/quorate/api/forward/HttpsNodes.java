@@ -24,13 +24,13 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.JsonParameters;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.Page;
 import org.quorate.api.PlainText;
 import org.quorate.api.Request;
 import org.quorate.api.Upload;
 import org.quorate.api.Verb;
-import org.quorate.api.console.ConsoleEnd;
+import org.quorate.api.console.ConsoleBackend;
 import org.quorate.api.pki.NodeTls;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
@@ -43,7 +43,7 @@ import tools.jackson.databind.json.JsonMapper;
  * user travels in a header, and with his ticket when he has one, so that a Proxmox VE node
  * understands it too.
  */
-public final class HttpsNodes implements OtherNodes {
+public final class HttpsNodes implements NodeForwarder {
   /** A dead node's address answers nothing; an administrator should not wait longer for that. */
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -127,7 +127,7 @@ public final class HttpsNodes implements OtherNodes {
    *
    * @throws IOException when it refuses, or does not answer
    */
-  public ConsoleEnd console(NodeName node, Request request) throws IOException {
+  public ConsoleBackend console(NodeName node, Request request) throws IOException {
     Address address =
         addresses.apply(node).orElseThrow(() -> new IOException("no such node '" + node + "'"));
     URI page = address.uri(encoded(request.path()) + "?" + form(request.parameters()));

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.console.ConsoleEnd;
+import org.quorate.api.console.ConsoleBackend;
 
 /** A console that another node serves. */
-final class RemoteConsole implements ConsoleEnd, WebSocket.Listener {
+final class RemoteConsole implements ConsoleBackend, WebSocket.Listener {
   private static final byte[] END = new byte[0];
 
   /**

@@ -15,7 +15,7 @@ import org.quorate.api.Call;
 import org.quorate.api.Caller;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Request;
@@ -45,13 +45,13 @@ public final class MappingMethods implements MethodSet {
   private final FileLock lock;
   private final HostDevices devices;
   private final NodeName self;
-  private final OtherNodes others;
+  private final NodeForwarder others;
 
   /**
    * @param devices of this node
    */
   public MappingMethods(
-      Tree tree, FileLock lock, HostDevices devices, NodeName self, OtherNodes others) {
+      Tree tree, FileLock lock, HostDevices devices, NodeName self, NodeForwarder others) {
     this.tree = tree;
     this.lock = lock;
     this.devices = devices;

@@ -16,7 +16,7 @@ import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
-import org.quorate.clusterfs.difference.Difference;
+import org.quorate.clusterfs.difference.UnifiedDiff;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
 
@@ -167,7 +167,7 @@ final class FileHistory {
   }
 
   private static String difference(String path, Versions versions) {
-    String text = Difference.of(path, versions.before, versions.after).text();
+    String text = UnifiedDiff.of(path, versions.before, versions.after).text();
     return text.length() <= DIFFERENCE_MAX
         ? text
         : text.substring(0, text.lastIndexOf('\n', DIFFERENCE_MAX) + 1)

@@ -21,7 +21,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.client.Durability;
-import org.quorate.clusterfs.client.WriteFigures;
+import org.quorate.clusterfs.client.WriteMetrics;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 
@@ -119,7 +119,7 @@ public final class HistoryMethods implements MethodSet {
     try {
       ClusterInfo info = clusterFs.info();
       Durability durability = clusterFs.durability();
-      WriteFigures figures = clusterFs.figures();
+      WriteMetrics figures = clusterFs.figures();
       Map<String, Object> out = new LinkedHashMap<>();
       out.put("node", info.node().value());
       out.put("cluster", info.cluster());

@@ -8,8 +8,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.console.Consoles;
-import org.quorate.api.console.Shown;
+import org.quorate.api.console.ConsoleTarget;
+import org.quorate.api.console.ConsoleTickets;
 import org.quorate.model.UserId;
 
 /** A node's shell: a ticket first, then the WebSocket that it opens. */
@@ -20,9 +20,9 @@ public final class ShellMethods implements MethodSet {
   /** Leaves the session of quorate-api, and the terminal as it is. */
   private static final List<String> GETTY = List.of("setsid", "agetty", "--noclear", "--noissue");
 
-  private final Consoles consoles;
+  private final ConsoleTickets consoles;
 
-  public ShellMethods(Consoles consoles) {
+  public ShellMethods(ConsoleTickets consoles) {
     this.consoles = consoles;
   }
 
@@ -38,7 +38,7 @@ public final class ShellMethods implements MethodSet {
                 .optional("cmd-opts", Type.text(0), "A login has no options")
                 .build(),
             MAY,
-            call -> consoles.offer(call, "", new Shown.Shell(getty(call.user())))),
+            call -> consoles.offer(call, "", new ConsoleTarget.Shell(getty(call.user())))),
         consoles.socket(NODE, MAY));
   }
 

@@ -13,5 +13,5 @@ public interface CommandLines {
    * @param argv the command's name, then its arguments
    * @return the exit code
    */
-  int run(List<String> argv, Session session) throws Exception;
+  int run(List<String> argv, CommandSession session) throws Exception;
 }

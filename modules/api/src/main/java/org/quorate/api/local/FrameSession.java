@@ -18,7 +18,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.local.LocalFrame.Kind;
 
 /** The session of one command whose terminal is at the other end of the socket. */
-final class FrameSession implements Session {
+final class FrameSession implements CommandSession {
   private static final int DEFAULT_COLUMNS = 80;
   private static final int MAX_SECRET_BYTES = 4096;
 

@@ -19,13 +19,13 @@ final class LocalConnection {
 
   private final DataInputStream in;
   private final DataOutputStream out;
-  private final LocalAnswers answers;
+  private final LocalCallHandler answers;
   private final CommandLines commands;
   private final FrameSession.Setting setting;
 
   LocalConnection(
       SocketChannel channel,
-      LocalAnswers answers,
+      LocalCallHandler answers,
       CommandLines commands,
       FrameSession.Setting setting) {
     in = new DataInputStream(Channels.newInputStream(channel));
@@ -52,7 +52,7 @@ final class LocalConnection {
   private void session(byte[] payload) throws IOException {
     FrameSession session;
     try {
-      session = new FrameSession(LocalAnswers.object(payload), out, setting);
+      session = new FrameSession(LocalCallHandler.object(payload), out, setting);
     } catch (ApiException malformed) {
       FrameOutput.send(
           out, Kind.STDERR, (malformed.sentence() + "\n").getBytes(StandardCharsets.UTF_8));
@@ -91,7 +91,7 @@ final class LocalConnection {
         switch (frame.kind()) {
           case STDIN -> session.input().add(frame.payload());
           case STDIN_END -> session.input().end();
-          case WINDOW -> session.window(LocalAnswers.object(frame.payload()));
+          case WINDOW -> session.window(LocalCallHandler.object(frame.payload()));
           case CALL, ANSWER, COMMAND, STDOUT, STDERR, EXIT ->
               throw new IOException("unexpected frame " + frame.kind());
         }

@@ -14,12 +14,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.concurrent.Semaphore;
 import jdk.net.ExtendedSocketOptions;
+import org.quorate.api.CachedAnswer;
 import org.quorate.api.Caller;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Page;
 import org.quorate.api.PlainText;
-import org.quorate.api.Prepared;
 import org.quorate.api.Request;
 import org.quorate.model.NodeName;
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ public final class LocalServer implements AutoCloseable {
   private final ServerSocketChannel server;
   private final Path path;
   private final UserPrincipal allowed;
-  private final LocalAnswers answers;
+  private final LocalCallHandler answers;
   private final CommandLines commands;
   private final FrameSession.Setting setting;
   private final Semaphore places = new Semaphore(MAX_CONNECTIONS);
@@ -44,7 +44,7 @@ public final class LocalServer implements AutoCloseable {
       ServerSocketChannel server,
       Path path,
       UserPrincipal allowed,
-      LocalAnswers answers,
+      LocalCallHandler answers,
       CommandLines commands,
       FrameSession.Setting setting) {
     this.server = server;
@@ -83,7 +83,7 @@ public final class LocalServer implements AutoCloseable {
           return switch (data) {
             case Page page -> page.rows();
             case PlainText(String text) -> text;
-            case Prepared prepared -> prepared.data();
+            case CachedAnswer prepared -> prepared.data();
             case null, default -> data;
           };
         };
@@ -92,7 +92,7 @@ public final class LocalServer implements AutoCloseable {
             server,
             path,
             allowed,
-            new LocalAnswers(dispatcher),
+            new LocalCallHandler(dispatcher),
             commands,
             new FrameSession.Setting(node, table.methods(), calls));
     Thread.ofPlatform().daemon().name("local-socket").start(out::accept);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.quorate.api.Caller;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.metrics.query.MetricPeers;
@@ -16,12 +16,12 @@ import org.quorate.model.VmId;
 /** Requests the metric history of other nodes over the API. */
 public final class RemoteMetrics implements MetricPeers {
   private final Supplier<List<NodeName>> members;
-  private final OtherNodes nodes;
+  private final NodeForwarder nodes;
 
   /**
    * @param members the other members of the cluster
    */
-  public RemoteMetrics(Supplier<List<NodeName>> members, OtherNodes nodes) {
+  public RemoteMetrics(Supplier<List<NodeName>> members, NodeForwarder nodes) {
     this.members = members;
     this.nodes = nodes;
   }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.CachedAnswer;
 import org.quorate.api.Call;
-import org.quorate.api.Prepared;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
 
@@ -27,7 +27,7 @@ final class KnownAnswers {
    */
   private record Question(Object rights, String type) {}
 
-  private record Kept(State state, Map<Question, Prepared> answers) {}
+  private record Kept(State state, Map<Question, CachedAnswer> answers) {}
 
   private final SharedLook<Optional<TreeVersion>> versions;
   private final ClusterView cluster;
@@ -56,7 +56,7 @@ final class KnownAnswers {
     }
     Question question = new Question(call.rights(), type);
     return now.answers().size() < KEPT_MAX || now.answers().containsKey(question)
-        ? now.answers().computeIfAbsent(question, asked -> new Prepared(make.get()))
+        ? now.answers().computeIfAbsent(question, asked -> new CachedAnswer(make.get()))
         : make.get();
   }
 }

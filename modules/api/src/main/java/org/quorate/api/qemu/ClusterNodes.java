@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.replication.RemoteReplicas;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -19,10 +19,10 @@ import org.quorate.model.Refused;
 /** The cluster as a migration needs it; while nobody tells, this node counts as alone. */
 public final class ClusterNodes implements Cluster {
   private final ClusterView cluster;
-  private final OtherNodes others;
+  private final NodeForwarder others;
   private final Quorum quorum;
 
-  public ClusterNodes(ClusterView cluster, OtherNodes others, Quorum quorum) {
+  public ClusterNodes(ClusterView cluster, NodeForwarder others, Quorum quorum) {
     this.cluster = cluster;
     this.others = others;
     this.quorum = quorum;

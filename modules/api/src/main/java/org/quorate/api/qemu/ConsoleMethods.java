@@ -13,8 +13,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.console.Consoles;
-import org.quorate.api.console.Shown;
+import org.quorate.api.console.ConsoleTarget;
+import org.quorate.api.console.ConsoleTickets;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
@@ -23,9 +23,9 @@ public final class ConsoleMethods implements MethodSet {
   private static final Permission MAY = Permission.on("/vms/{vmid}", "VM.Console");
 
   private final Guests guests;
-  private final Consoles consoles;
+  private final ConsoleTickets consoles;
 
-  public ConsoleMethods(Guests guests, Consoles consoles) {
+  public ConsoleMethods(Guests guests, ConsoleTickets consoles) {
     this.guests = guests;
     this.consoles = consoles;
   }
@@ -81,7 +81,7 @@ public final class ConsoleMethods implements MethodSet {
               + " shows no screen: it has none (vga), or was started by an earlier release; its"
               + " serial port may answer, see 'qm terminal'");
     }
-    Map<String, Object> answer = promised(call, new Shown.Screen(socket));
+    Map<String, Object> answer = promised(call, new ConsoleTarget.Screen(socket));
     if (call.flag("generate-password", false)) {
       answer.put("password", String.valueOf(answer.get("ticket")).substring(7, 15));
     }
@@ -94,7 +94,7 @@ public final class ConsoleMethods implements MethodSet {
     for (int port = 0; port < 4; port++) {
       boolean meant = call.optional("serial").map(("serial" + port)::equals).orElse(true);
       if (meant && Files.exists(guests.serial(vmid, port))) {
-        return promised(call, new Shown.SerialPort(guests.serial(vmid, port)));
+        return promised(call, new ConsoleTarget.SerialPort(guests.serial(vmid, port)));
       }
     }
     throw ApiException.failed(
@@ -112,7 +112,7 @@ public final class ConsoleMethods implements MethodSet {
     }
   }
 
-  private Map<String, Object> promised(Call call, Shown shown) {
+  private Map<String, Object> promised(Call call, ConsoleTarget shown) {
     Map<String, Object> answer = consoles.offer(call, call.vmid().toString(), shown);
     answer.put("cert", guests.authority());
     return answer;

@@ -19,7 +19,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.BackupName;
-import org.quorate.storage.usage.EarlyDisks;
+import org.quorate.storage.usage.PreallocatedDisks;
 
 /** The option {@code pool}: a new guest belongs to it from the start. */
 final class NewInPool {
@@ -67,8 +67,8 @@ final class NewInPool {
         vmid, name, isNew, claims ? Optional.of(Instant.now().getEpochSecond()) : Optional.empty());
   }
 
-  EarlyDisks earlyDisks() {
-    return new EarlyDisks(tree, lock);
+  PreallocatedDisks earlyDisks() {
+    return new PreallocatedDisks(tree, lock);
   }
 
   UserFile users() throws IOException {

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.guest.migration.Migration;
@@ -53,9 +53,9 @@ final class RemoteTarget implements Target {
           MigrationTargetMethods.EJECTED);
 
   private final NodeName node;
-  private final OtherNodes others;
+  private final NodeForwarder others;
 
-  RemoteTarget(NodeName node, OtherNodes others) {
+  RemoteTarget(NodeName node, NodeForwarder others) {
     this.node = node;
     this.others = others;
   }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.guest.blocks.Mirrors;
@@ -33,9 +33,9 @@ public final class RemoteReplicas implements ReplicaHost {
   private static final int NO_SUCH_METHOD = 501;
 
   private final NodeName node;
-  private final OtherNodes others;
+  private final NodeForwarder others;
 
-  public RemoteReplicas(NodeName node, OtherNodes others) {
+  public RemoteReplicas(NodeName node, NodeForwarder others) {
     this.node = node;
     this.others = others;
   }

@@ -4,7 +4,7 @@ import java.util.Set;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
-import org.quorate.api.reserve.statvfs.Space;
+import org.quorate.model.kernel.FileSystemSpace;
 
 /**
  * Keeps the last quarter of /etc/pve from guest configurations: HA must always be able to write.
@@ -49,7 +49,7 @@ final class TreeReserve {
    *
    * @throws ApiException naming what is used up
    */
-  static void require(Space space) {
+  static void require(FileSystemSpace space) {
     if (space.freeBytes() < RESERVED_BYTES) {
       throw full(
           "%d of its %d MiB"

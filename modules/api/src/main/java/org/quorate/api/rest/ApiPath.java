@@ -8,7 +8,7 @@ import org.quorate.model.Quoted;
  *
  * @param method the method's path, still percent-encoded
  */
-record ApiPath(Formatter formatter, String method) {
+record ApiPath(ReplyFormat formatter, String method) {
   private static final String BASE = "/api2/";
 
   /**
@@ -17,7 +17,7 @@ record ApiPath(Formatter formatter, String method) {
    * @throws ApiException status 501 for anything else
    */
   static ApiPath of(String raw) {
-    for (Formatter formatter : Formatter.values()) {
+    for (ReplyFormat formatter : ReplyFormat.values()) {
       String base = BASE + formatter.name().toLowerCase(java.util.Locale.ROOT);
       if (raw.equals(base) || raw.startsWith(base + "/")) {
         return new ApiPath(formatter, raw.substring(base.length()));

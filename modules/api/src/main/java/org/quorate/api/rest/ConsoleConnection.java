@@ -9,7 +9,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.quorate.api.ApiException;
-import org.quorate.api.console.ConsoleEnd;
+import org.quorate.api.console.ConsoleBackend;
 import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +22,7 @@ final class ConsoleConnection implements ServerConnection {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   private final ConnectionContext browser;
-  private final ConsoleEnd console;
+  private final ConsoleBackend console;
 
   /**
    * Asked before each frame of the client, and regularly: a user who is disabled loses the open
@@ -30,7 +30,7 @@ final class ConsoleConnection implements ServerConnection {
    */
   private final BooleanSupplier lockedOut;
 
-  ConsoleConnection(ConnectionContext browser, ConsoleEnd console, BooleanSupplier lockedOut) {
+  ConsoleConnection(ConnectionContext browser, ConsoleBackend console, BooleanSupplier lockedOut) {
     this.lockedOut = lockedOut;
     this.browser = browser;
     this.console = console;
@@ -43,17 +43,18 @@ final class ConsoleConnection implements ServerConnection {
     try (console) {
       boolean open = true;
       while (open) {
-        Frames.Frame frame = Frames.read(count -> browser.dataReader().readBytes(count));
+        WebSocketFrames.Frame frame =
+            WebSocketFrames.read(count -> browser.dataReader().readBytes(count));
         if (lockedOut.getAsBoolean()) {
           refuse();
           break;
         }
         switch (frame.kind()) {
-          case Frames.CONTINUATION, Frames.TEXT, Frames.BINARY ->
-              console.send(frame.content(), piece -> write(Frames.BINARY, piece));
-          case Frames.PING -> write(Frames.PONG, frame.content());
-          case Frames.CLOSE -> {
-            write(Frames.CLOSE, frame.content());
+          case WebSocketFrames.CONTINUATION, WebSocketFrames.TEXT, WebSocketFrames.BINARY ->
+              console.send(frame.content(), piece -> write(WebSocketFrames.BINARY, piece));
+          case WebSocketFrames.PING -> write(WebSocketFrames.PONG, frame.content());
+          case WebSocketFrames.CLOSE -> {
+            write(WebSocketFrames.CLOSE, frame.content());
             open = false;
           }
           default -> {
@@ -96,13 +97,13 @@ final class ConsoleConnection implements ServerConnection {
   }
 
   private void refuse() {
-    write(Frames.CLOSE, new byte[] {3, (byte) 0xf0}); // 1008: policy violation
+    write(WebSocketFrames.CLOSE, new byte[] {3, (byte) 0xf0}); // 1008: policy violation
   }
 
   private void show() {
     try {
-      console.receive(piece -> write(Frames.BINARY, piece));
-      write(Frames.CLOSE, new byte[] {3, (byte) 0xe8}); // 1000: the guest ended
+      console.receive(piece -> write(WebSocketFrames.BINARY, piece));
+      write(WebSocketFrames.CLOSE, new byte[] {3, (byte) 0xe8}); // 1000: the guest ended
     } catch (IOException | UncheckedIOException over) {
       LOG.debug("console closed: {}", over.getMessage());
     } catch (InterruptedException stop) {
@@ -111,7 +112,7 @@ final class ConsoleConnection implements ServerConnection {
   }
 
   private synchronized void write(int kind, byte[] content) {
-    browser.dataWriter().writeNow(BufferData.create(Frames.write(kind, content)));
+    browser.dataWriter().writeNow(BufferData.create(WebSocketFrames.write(kind, content)));
   }
 
   /** Whoever only looks is not idle. */

@@ -18,7 +18,7 @@ import org.quorate.api.Caller;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
-import org.quorate.api.console.ConsoleEnd;
+import org.quorate.api.console.ConsoleBackend;
 import org.quorate.api.console.ConsoleOpener;
 import org.quorate.model.Refused;
 import org.slf4j.Logger;
@@ -36,10 +36,10 @@ final class ConsoleUpgrade implements Http1Upgrader {
   private static final String METHOD = "/vncwebsocket";
 
   private final Dispatcher dispatcher;
-  private final Identification identification;
+  private final RequestAuthenticator identification;
   private final ConsoleOpener opener;
 
-  ConsoleUpgrade(Dispatcher dispatcher, Identification identification, ConsoleOpener opener) {
+  ConsoleUpgrade(Dispatcher dispatcher, RequestAuthenticator identification, ConsoleOpener opener) {
     this.dispatcher = dispatcher;
     this.identification = identification;
     this.opener = opener;
@@ -74,7 +74,7 @@ final class ConsoleUpgrade implements Http1Upgrader {
           RequestParameters.merge(prologue.query().rawValue(), null, new byte[0]);
       Request request = new Request(Verb.GET, path, parameters, caller);
       var unused = dispatcher.answer(request);
-      ConsoleEnd console = opener.open(request);
+      ConsoleBackend console = opener.open(request);
       String protocol =
           headers
               .first(PROTOCOL)
@@ -83,7 +83,7 @@ final class ConsoleUpgrade implements Http1Upgrader {
       String answer =
           "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
               + "Sec-WebSocket-Accept: "
-              + Frames.accept(key.get())
+              + WebSocketFrames.accept(key.get())
               + "\r\n"
               + protocol
               + "\r\n";

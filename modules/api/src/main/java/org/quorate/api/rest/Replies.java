@@ -19,8 +19,8 @@ import java.util.function.UnaryOperator;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
+import org.quorate.api.CachedAnswer;
 import org.quorate.api.PlainText;
-import org.quorate.api.Prepared;
 
 /** Writes replies with the headers clients compare letter by letter. */
 final class Replies {
@@ -60,14 +60,17 @@ final class Replies {
   }
 
   static void ok(
-      ServerRequest request, ServerResponse response, Formatter formatter, @Nullable Object data) {
+      ServerRequest request,
+      ServerResponse response,
+      ReplyFormat formatter,
+      @Nullable Object data) {
     response.status(Status.OK_200);
     if (data instanceof PlainText(String text)) {
       response.header(HeaderNames.CONTENT_DISPOSITION, "attachment; filename=\"log.txt\"");
       send(request, response, PlainText.TYPE, text.getBytes(StandardCharsets.UTF_8));
       return;
     }
-    if (data instanceof Prepared prepared && formatter == Formatter.JSON) {
+    if (data instanceof CachedAnswer prepared && formatter == ReplyFormat.JSON) {
       send(
           request,
           response,
@@ -76,11 +79,11 @@ final class Replies {
           body -> prepared.compressed(Replies::gzip));
       return;
     }
-    send(request, response, JSON_TYPE, Formatter.bytes(formatter.ok(data)));
+    send(request, response, JSON_TYPE, ReplyFormat.bytes(formatter.ok(data)));
   }
 
   static void error(
-      ServerRequest request, ServerResponse response, Formatter formatter, ApiException error) {
+      ServerRequest request, ServerResponse response, ReplyFormat formatter, ApiException error) {
     int status = formatter.status(error.status());
     if (status == 200) {
       response.status(Status.OK_200);
@@ -88,7 +91,7 @@ final class Replies {
       response.status(Status.create(status, ReasonPhrase.of(error.sentence())));
       response.header(HeaderNames.CONNECTION, "close");
     }
-    send(request, response, JSON_TYPE, Formatter.bytes(formatter.error(error)));
+    send(request, response, JSON_TYPE, ReplyFormat.bytes(formatter.error(error)));
   }
 
   private static void send(

@@ -21,7 +21,7 @@ final class RequestsInProgress {
   /**
    * Runs a request. root@pam has no limit, because the nodes call each other as root@pam.
    *
-   * @param caller null without a login, where {@link Logins} limits
+   * @param caller null without a login, where {@link LoginThrottle} limits
    * @throws ApiException status 429 at the limit
    */
   @Nullable Object run(@Nullable UserId caller, Supplier<@Nullable Object> request) {

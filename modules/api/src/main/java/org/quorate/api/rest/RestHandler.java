@@ -42,13 +42,14 @@ final class RestHandler implements Handler {
   private static final Logger LOG = LoggerFactory.getLogger(RestHandler.class);
 
   private final Dispatcher dispatcher;
-  private final Identification identification;
+  private final RequestAuthenticator identification;
   private final Duration refusalDelay;
-  private final Logins logins = new Logins(Logins.AT_ONCE, Logins.PATIENCE);
+  private final LoginThrottle logins =
+      new LoginThrottle(LoginThrottle.AT_ONCE, LoginThrottle.PATIENCE);
   private final ClientNetworks networks = new ClientNetworks();
   private final RequestsInProgress inProgress = new RequestsInProgress();
 
-  RestHandler(Dispatcher dispatcher, Identification identification, Duration refusalDelay) {
+  RestHandler(Dispatcher dispatcher, RequestAuthenticator identification, Duration refusalDelay) {
     this.dispatcher = dispatcher;
     this.identification = identification;
     this.refusalDelay = refusalDelay;
@@ -61,7 +62,7 @@ final class RestHandler implements Handler {
     try {
       path = ApiPath.of(request.prologue().uriPath().rawPath());
     } catch (ApiException elsewhere) {
-      Replies.error(request, response, Formatter.JSON, elsewhere);
+      Replies.error(request, response, ReplyFormat.JSON, elsewhere);
       return;
     }
     boolean login = isLogin(request, path.method());
@@ -231,12 +232,12 @@ final class RestHandler implements Handler {
   }
 
   /** What a request's headers and its connection say about its sender. */
-  static Identification.Evidence evidence(Headers headers, PeerInfo peer) {
+  static RequestAuthenticator.Evidence evidence(Headers headers, PeerInfo peer) {
     List<String> cookies =
         headers.contains(HeaderNames.COOKIE)
             ? headers.get(HeaderNames.COOKIE).allValues()
             : List.of();
-    return new Identification.Evidence(
+    return new RequestAuthenticator.Evidence(
         cookies,
         headers.first(HeaderNames.AUTHORIZATION),
         headers.first(CSRF),

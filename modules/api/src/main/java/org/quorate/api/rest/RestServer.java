@@ -69,9 +69,9 @@ public final class RestServer implements AutoCloseable {
       Listen listen, NodeTls tls, Dispatcher dispatcher, Sessions sessions, ConsoleOpener consoles)
       throws IOException {
     requireFree(listen);
-    Identification identification = new Identification(sessions, tls::isNode);
+    RequestAuthenticator identification = new RequestAuthenticator(sessions, tls::isNode);
     RestHandler handler = new RestHandler(dispatcher, identification, listen.refusalDelay());
-    Console console = new Console();
+    WebConsoleFiles console = new WebConsoleFiles();
     WebServer server =
         ServerTls.configure(WebServer.builder(), tls.serving())
             .address(listen.address())
@@ -89,7 +89,7 @@ public final class RestServer implements AutoCloseable {
                     .build())
             .routing(
                 (HttpRouting.Builder routing) ->
-                    routing.get("/", console).get(Console.BASE + "*", console).any(handler))
+                    routing.get("/", console).get(WebConsoleFiles.BASE + "*", console).any(handler))
             .build();
     server.start();
     if (!server.isRunning()) {

@@ -31,7 +31,7 @@ import org.quorate.storage.VolumeName;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeRemoval;
 import org.quorate.storage.node.VolumeUses;
-import org.quorate.storage.usage.EarlyDisks;
+import org.quorate.storage.usage.PreallocatedDisks;
 
 /** {@code /nodes/{node}/storage/{storage}/content}: the volumes of a storage. */
 final class ContentMethods implements MethodSet {
@@ -40,9 +40,9 @@ final class ContentMethods implements MethodSet {
 
   private final Storages storages;
   private final VolumeUses uses;
-  private final EarlyDisks earlyDisks;
+  private final PreallocatedDisks earlyDisks;
 
-  ContentMethods(Storages storages, VolumeUses uses, EarlyDisks earlyDisks) {
+  ContentMethods(Storages storages, VolumeUses uses, PreallocatedDisks earlyDisks) {
     this.storages = storages;
     this.uses = uses;
     this.earlyDisks = earlyDisks;

@@ -24,13 +24,13 @@ import org.quorate.model.tree.Tree;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.config.StorageFile;
-import org.quorate.storage.node.StorageSpaces;
+import org.quorate.storage.node.StorageCapacities;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.scan.Scan;
-import org.quorate.storage.usage.EarlyDisks;
+import org.quorate.storage.usage.PreallocatedDisks;
 
 /** Storages: what is defined, how full they are, and what lies on them. */
 public final class StorageMethods implements MethodSet {
@@ -49,19 +49,19 @@ public final class StorageMethods implements MethodSet {
 
   private final Storages storages;
   private final NodeName node;
-  private final StorageSpaces spaces;
+  private final StorageCapacities spaces;
   private final StorageFile file;
   private final VolumeUses uses;
-  private final EarlyDisks earlyDisks;
+  private final PreallocatedDisks earlyDisks;
 
   public StorageMethods(
       Storages storages, NodeName node, Tree tree, FileLock lock, VolumeUses uses) {
     this.storages = storages;
     this.node = node;
     this.file = storageFile(tree, lock);
-    this.earlyDisks = new EarlyDisks(tree, lock);
+    this.earlyDisks = new PreallocatedDisks(tree, lock);
     this.uses = uses;
-    spaces = new StorageSpaces(storages::space);
+    spaces = new StorageCapacities(storages::space);
   }
 
   /** Opens storage.cfg so that a deleted storage loses its permissions. */
@@ -115,7 +115,7 @@ public final class StorageMethods implements MethodSet {
     methods.addAll(new ContentMethods(storages, uses, earlyDisks).methods());
     methods.addAll(new TransferMethods(storages, file).methods());
     methods.addAll(new PruneMethods(storages).methods());
-    methods.addAll(new ScanMethods(new Scan(Programs.REAL)).methods());
+    methods.addAll(new ScanMethods(new Scan(ProgramRunner.REAL)).methods());
     return methods;
   }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.access.ldap.ClientCertificate;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.model.NodeName;
-import org.quorate.model.tls.UnprovenTls;
+import org.quorate.model.tls.UnverifiedTls;
 
 /** A directory that asks who calls is shown the realm's certificate; both ends are the test's. */
 class ClientCertificateTest {
@@ -30,7 +30,7 @@ class ClientCertificateTest {
         new ClientCertificate(certificate, directory.resolve("nodes/node1/pve-ssl.key"));
     try (SSLServerSocket server =
         (SSLServerSocket)
-            UnprovenTls.context(proof.managers())
+            UnverifiedTls.context(proof.managers())
                 .getServerSocketFactory()
                 .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       server.setNeedClientAuth(true);
@@ -38,7 +38,7 @@ class ClientCertificateTest {
       Thread.ofVirtual().start(() -> seen.complete(shown(server)));
       try (SSLSocket client =
           (SSLSocket)
-              UnprovenTls.context(proof.managers())
+              UnverifiedTls.context(proof.managers())
                   .getSocketFactory()
                   .createSocket(InetAddress.getLoopbackAddress(), server.getLocalPort())) {
         client.startHandshake();

@@ -17,7 +17,7 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.CephFile;
-import org.quorate.ceph.Place;
+import org.quorate.ceph.CephNode;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
@@ -41,7 +41,7 @@ class CephStoragesTest {
     Files.writeString(pve.resolve("ceph.conf"), "[global]\n\tfsid = 1\n");
     Tree tree = new Tree(pve, Tree.LIMIT);
     FileLock lock = (file, edit) -> edit.call();
-    Place place = new Place(NODE, pve, pve, new CephFile(tree, lock), this::answer);
+    CephNode place = new CephNode(NODE, pve, pve, new CephFile(tree, lock), this::answer);
     table =
         new MethodTable(List.of(new CephMethods(place, StorageMethods.storageFile(tree, lock))));
   }

@@ -24,7 +24,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
-import org.quorate.corosync.status.Outside;
+import org.quorate.corosync.status.IsolationReason;
 import org.quorate.model.NodeName;
 
 /** node3 was off while the cluster changed its corosync.conf; the others' answers are faked. */
@@ -46,14 +46,14 @@ class ConfigurationRenewalTest {
   private final List<String> asked = Collections.synchronizedList(new ArrayList<>());
   private boolean quorate;
   private ClusterFiles files;
-  private Outside outside;
+  private IsolationReason outside;
   private ConfigurationRenewal renewal;
 
   @BeforeEach
   void aNodeWithTheOldConfiguration() throws IOException {
     files = new ClusterFiles(root.resolve("pve"), root.resolve("corosync"), root.resolve("db"));
     files.writeLocal(THREE.bytes(), new byte[] {1});
-    outside = new Outside(root);
+    outside = new IsolationReason(root);
     ClusterState state = new ClusterState(this::info, () -> quorate);
     renewal = new ConfigurationRenewal(files, host, state, this::ask, root);
   }

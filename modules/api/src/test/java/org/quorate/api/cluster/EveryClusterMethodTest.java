@@ -21,7 +21,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
-import org.quorate.corosync.status.Outside;
+import org.quorate.corosync.status.IsolationReason;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
 import org.quorate.testing.Seeds;
@@ -71,7 +71,7 @@ class EveryClusterMethodTest {
             new Departure(new Tree(files.etcPve(), Tree.LIMIT), (file, edit) -> edit.call()),
             new FakeNetwork(),
             0,
-            new Outside(files.database()));
+            new IsolationReason(files.database()));
     LinkReport links =
         new LinkReport(
             new FakeNetwork().addresses(), 1, new TreeMap<>(Map.of(0, true)), new TreeMap<>());

@@ -33,7 +33,7 @@ import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
-import org.quorate.corosync.status.Outside;
+import org.quorate.corosync.status.IsolationReason;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 import org.quorate.model.tree.Tree;
@@ -78,7 +78,7 @@ class JoiningTest {
                 new Departure(new Tree(cluster.etcPve(), Tree.LIMIT), (file, edit) -> edit.call()),
                 new FakeNetwork(),
                 0,
-                new Outside(clusterRoot)),
+                new IsolationReason(clusterRoot)),
             () -> List.of(guestsOfTheCluster()));
   }
 
@@ -167,7 +167,7 @@ class JoiningTest {
     final ClusterState state = state(() -> Files.exists(own.localConf()), () -> true);
     final Membership membership;
     final Joining joining;
-    final Outside outside = new Outside(own.database());
+    final IsolationReason outside = new IsolationReason(own.database());
 
     Newcomer(NodeName self) {
       membership =
@@ -324,7 +324,7 @@ class JoiningTest {
     own.writeLocal(old, ClusterFiles.newAuthKey());
     assertThatThrownBy(() -> new Newcomer(NODE2).joining.requireAlone())
         .hasMessageContaining("already");
-    var news = new Outside(own.database()).becauseRemoved("removed");
+    var news = new IsolationReason(own.database()).becauseRemoved("removed");
     new Newcomer(NODE2).joining.requireAlone();
 
     host.corosyncStarts = false;

@@ -30,15 +30,15 @@ import org.quorate.testing.property.Property;
 /** Who may open a console, and what a terminal's messages mean. */
 class ConsolesTest {
   private static final String GUEST = "/nodes/alpha/qemu/100";
-  private static final Shown SCREEN = new Shown.Screen(Path.of("/run/x"));
-  private static final Shown SERIAL = new Shown.SerialPort(Path.of("/run/x"));
+  private static final ConsoleTarget SCREEN = new ConsoleTarget.Screen(Path.of("/run/x"));
+  private static final ConsoleTarget SERIAL = new ConsoleTarget.SerialPort(Path.of("/run/x"));
 
   private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 5);
-  private final Consoles consoles = new Consoles(now::get);
+  private final ConsoleTickets consoles = new ConsoleTickets(now::get);
 
   @Test
   void aTicketIsGoodForOneConsoleOfOneUserForAWhile() {
-    Console console = consoles.promise(GUEST, UserId.ROOT, SCREEN);
+    ConsoleTicket console = consoles.promise(GUEST, UserId.ROOT, SCREEN);
     UserId other = UserId.parse("bob@pve");
     int port = console.port();
     assertThatThrownBy(() -> consoles.take(GUEST, other, port, console.ticket().reveal()))
@@ -53,8 +53,8 @@ class ConsolesTest {
         .isSameAs(console);
     assertThatThrownBy(() -> consoles.take(GUEST, UserId.ROOT, port, console.ticket().reveal()))
         .hasMessageContaining("ask for a new one");
-    Console late = consoles.promise(GUEST, UserId.ROOT, SCREEN);
-    now.addAndGet(Consoles.LIFE.toNanos() + 1);
+    ConsoleTicket late = consoles.promise(GUEST, UserId.ROOT, SCREEN);
+    now.addAndGet(ConsoleTickets.LIFE.toNanos() + 1);
     assertThatThrownBy(
             () -> consoles.check(GUEST, UserId.ROOT, late.port(), late.ticket().reveal()))
         .isInstanceOf(ApiException.class);
@@ -106,7 +106,8 @@ class ConsolesTest {
   @Test
   void aShellWhoseClientNeverCameGivesItsTerminalBack() throws IOException {
     List<String> nothing = List.of("true");
-    Console console = consoles.promise("/nodes/alpha", UserId.ROOT, new Shown.Shell(nothing));
+    ConsoleTicket console =
+        consoles.promise("/nodes/alpha", UserId.ROOT, new ConsoleTarget.Shell(nothing));
     long before = terminals();
     ShellTerminal shell = new ShellTerminal(console, nothing);
     assertThat(terminals()).isEqualTo(before + 1);
@@ -131,7 +132,7 @@ class ConsolesTest {
 
   @Property(tries = 200)
   void messagesComeInAnyPieces(@ForAll @IntRange(min = 1, max = 40) int size) {
-    Console console = new Consoles(now::get).promise(GUEST, UserId.ROOT, SERIAL);
+    ConsoleTicket console = new ConsoleTickets(now::get).promise(GUEST, UserId.ROOT, SERIAL);
     TerminalStream terminal = new TerminalStream(console);
     byte[] all =
         ("root@pam:" + console.ticket().reveal() + "\n0:3:a:b1:80:24:20:2:é2")

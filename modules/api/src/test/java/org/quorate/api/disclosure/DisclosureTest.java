@@ -42,7 +42,7 @@ import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.CephFile;
-import org.quorate.ceph.Place;
+import org.quorate.ceph.CephNode;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.HaFiles;
@@ -187,7 +187,7 @@ class DisclosureTest {
                 storages, NODE, tree, (file, edit) -> edit.call(), volume -> Optional.empty()),
             new MetricMethods(new MetricServers(tree, (file, edit) -> edit.call())),
             new CephMethods(
-                new Place(NODE, pve, root, cephFile, argv -> cephSettings), storageFile),
+                new CephNode(NODE, pve, root, cephFile, argv -> cephSettings), storageFile),
             new BackupMethods(backups, storages, NODE),
             new QemuMethods(
                 guests,

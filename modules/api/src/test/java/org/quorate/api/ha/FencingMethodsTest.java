@@ -20,7 +20,7 @@ import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.DeviceCheck.Result;
 import org.quorate.fencing.ledger.FenceAction;
@@ -68,10 +68,10 @@ class FencingMethodsTest extends HaStory {
         };
   }
 
-  private AgentSaid act(FenceSwitch device, FenceAction action) {
+  private AgentOutcome act(FenceSwitch device, FenceAction action) {
     String name = device.name();
     if (silent.contains(name) || !cipher.equals(device.options().getOrDefault("cipher", cipher))) {
-      return AgentSaid.UNKNOWN;
+      return AgentOutcome.UNKNOWN;
     }
     if (action != FenceAction.STATUS) {
       switched.add(name + " " + action);
@@ -84,7 +84,7 @@ class FencingMethodsTest extends HaStory {
         offline.add("node2");
       }
     }
-    return off.contains(name) ? AgentSaid.OFF : AgentSaid.ON;
+    return off.contains(name) ? AgentOutcome.OFF : AgentOutcome.ON;
   }
 
   private @Nullable Object post(String command, Map<String, String> parameters) {

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
+import org.quorate.api.ChangeAttributor;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.MethodTable;
-import org.quorate.api.OnBehalf;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -126,7 +126,7 @@ abstract class HaStory {
             (node, request) -> {
               throw new IllegalStateException("no other node here");
             },
-            OnBehalf.NOBODY);
+            ChangeAttributor.NOBODY);
   }
 
   /** Only a CD image of the host keeps a guest. */

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
+import org.quorate.api.ChangeAttributor;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.Method;
 import org.quorate.api.MethodTable;
-import org.quorate.api.OnBehalf;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Target;
@@ -85,7 +85,7 @@ class LocalServerTest {
               throw ApiException.failed("no tasks here");
             },
             (node, request) -> null,
-            OnBehalf.NOBODY);
+            ChangeAttributor.NOBODY);
     server = LocalServer.start(path, uid, NODE, table, dispatcher, commands);
     channel = SocketChannel.open(UnixDomainSocketAddress.of(path));
     in = new DataInputStream(Channels.newInputStream(channel));
@@ -196,7 +196,7 @@ class LocalServerTest {
 
   @Property(tries = 300)
   void anyTextIsACallOrARefusal(@ForAll String text) {
-    assertThatThrownBy(() -> LocalAnswers.request(text.getBytes(StandardCharsets.UTF_8)))
+    assertThatThrownBy(() -> LocalCallHandler.request(text.getBytes(StandardCharsets.UTF_8)))
         .isInstanceOf(ApiException.class);
   }
 }

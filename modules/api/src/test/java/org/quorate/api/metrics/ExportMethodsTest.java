@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.metrics.query.MetricExport;
@@ -30,7 +30,7 @@ class ExportMethodsTest {
   private static final InstantSource CLOCK = () -> Instant.ofEpochSecond(NOW);
 
   /** node2 has a history, node3 does not answer. */
-  private static final OtherNodes NODES =
+  private static final NodeForwarder NODES =
       (node, request) -> {
         if (node.value().equals("node3")) {
           throw ApiException.failed("no route to host");

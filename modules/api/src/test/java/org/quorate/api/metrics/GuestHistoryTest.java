@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.metrics.query.GuestHistory;
 import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.metrics.store.MetricStore;
@@ -42,7 +42,7 @@ class GuestHistoryTest {
   }
 
   /** The old node tells of any time that the guest used half a processor, and more. */
-  private static final OtherNodes NODES =
+  private static final NodeForwarder NODES =
       (node, request) -> {
         if (node.value().equals("dead")) {
           throw ApiException.failed("no route to host");

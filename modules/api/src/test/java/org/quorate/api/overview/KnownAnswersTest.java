@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.access.users.Privileges;
 import org.quorate.api.ApiException;
+import org.quorate.api.CachedAnswer;
 import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
-import org.quorate.api.Prepared;
 import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -75,7 +75,7 @@ final class KnownAnswersTest {
             .formatted(first + second, first, second));
   }
 
-  private Prepared asked(UserId user) {
+  private CachedAnswer asked(UserId user) {
     Object answer =
         table.answer(
             table.find(Verb.GET, "/cluster/resources"),
@@ -84,18 +84,18 @@ final class KnownAnswersTest {
             (type, id, owner, body) -> {
               throw ApiException.failed("no tasks here");
             });
-    assertThat(answer).isInstanceOf(Prepared.class);
-    return (Prepared) answer;
+    assertThat(answer).isInstanceOf(CachedAnswer.class);
+    return (CachedAnswer) answer;
   }
 
-  private static List<?> names(Prepared answer) {
+  private static List<?> names(CachedAnswer answer) {
     assertThat(answer.data()).isInstanceOf(List.class);
     return ((List<?>) answer.data()).stream().map(row -> ((Map<?, ?>) row).get("name")).toList();
   }
 
   @Test
   void theSameAnswerUntilAChangeIsCounted() throws IOException {
-    Prepared first = asked(ROOT);
+    CachedAnswer first = asked(ROOT);
     assertThat(names(first)).isEqualTo(List.of("web", "mail"));
     assertThat(asked(ROOT)).isSameAs(first);
     named(100, "shop");
@@ -116,7 +116,7 @@ final class KnownAnswersTest {
 
   @Test
   void whoSeesLessGetsAnAnswerOfHisOwn() {
-    Prepared all = asked(ROOT);
+    CachedAnswer all = asked(ROOT);
     assertThat(names(asked(ANNA))).isEqualTo(List.of("mail"));
     assertThat(asked(ANNA)).isSameAs(asked(ANNA));
     assertThat(asked(ROOT)).isSameAs(all);

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
@@ -40,7 +40,7 @@ class RemoteTargetTest {
         });
   }
 
-  private static Target target(OtherNodes others) {
+  private static Target target(NodeForwarder others) {
     return new RemoteTarget(NODE2, others);
   }
 

@@ -24,24 +24,24 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.api.daemon.ApiDaemon;
 import org.quorate.api.daemon.ApiSettings;
-import org.quorate.api.reserve.statvfs.Space;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
+import org.quorate.model.kernel.FileSystemSpace;
 import org.quorate.model.tree.Tree;
 
 /** Only root@pam adds guest configurations to the last quarter of /etc/pve. */
 class TreeReserveTest {
-  private static final Space ROOMY = used(95, 196_000);
-  private static final Space FULL_OF_BYTES = used(97, 1000);
-  private static final Space FULL_OF_FILES = used(10, 197_000);
+  private static final FileSystemSpace ROOMY = used(95, 196_000);
+  private static final FileSystemSpace FULL_OF_BYTES = used(97, 1000);
+  private static final FileSystemSpace FULL_OF_FILES = used(10, 197_000);
 
   @TempDir private static Path directory;
 
   /** The daemon's paths and parameters, with handlers that do nothing. */
   private static List<Method> methods;
 
-  private static Space used(long mib, long files) {
-    return new Space(128L << 20, (128 - mib) << 20, 262_144, 262_144 - files);
+  private static FileSystemSpace used(long mib, long files) {
+    return new FileSystemSpace(128L << 20, (128 - mib) << 20, 262_144, 262_144 - files);
   }
 
   @BeforeAll
@@ -76,7 +76,8 @@ class TreeReserveTest {
     }
   }
 
-  private static Object call(Space space, String user, Verb verb, String path, String form) {
+  private static Object call(
+      FileSystemSpace space, String user, Verb verb, String path, String form) {
     Map<String, String> parameters =
         Arrays.stream(form.split("&"))
             .filter(pair -> !pair.isEmpty())
@@ -88,7 +89,7 @@ class TreeReserveTest {
           new MethodTable(
               List.of(all),
               who -> Optional.of((on, privilege) -> true),
-              new Reserves(tree, () -> space));
+              new ReserveQuotas(tree, () -> space));
       return table.answer(
           table.find(verb, "/nodes/node1/qemu" + path),
           new Caller(UserId.parse(user), "127.0.0.1", null, null, false),
@@ -142,12 +143,13 @@ class TreeReserveTest {
             .strip()
             .split(" ", -1);
 
-    Space space = Space.of(shm);
+    FileSystemSpace space = FileSystemSpace.of(shm);
 
     assertThat(space.bytes()).isEqualTo(Long.parseLong(words[0]) * Long.parseLong(words[1]));
     assertThat(space.files()).isEqualTo(Long.parseLong(words[2]));
     assertThat(space.freeBytes()).isBetween(1L, space.bytes());
     assertThat(space.freeFiles()).isBetween(1L, space.files() - 1);
-    assertThatThrownBy(() -> Space.of(directory.resolve("absent"))).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> FileSystemSpace.of(directory.resolve("absent")))
+        .isInstanceOf(IOException.class);
   }
 }

@@ -60,7 +60,7 @@ class ConsoleFilesTest {
 
   @Test
   void eachFileHasItsTypeAndAllowsNothingForeign() throws IOException, URISyntaxException {
-    URL page = Objects.requireNonNull(Console.class.getResource("/console/index.html"));
+    URL page = Objects.requireNonNull(WebConsoleFiles.class.getResource("/console/index.html"));
     Path root = Path.of(page.toURI()).getParent();
     try (Stream<Path> files = Files.walk(root)) {
       List<String> served =

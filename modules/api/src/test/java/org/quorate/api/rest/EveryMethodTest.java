@@ -29,7 +29,7 @@ import org.quorate.api.backup.BackupJobMethods;
 import org.quorate.api.bulk.ClusterBulkMethods;
 import org.quorate.api.ceph.CephMethods;
 import org.quorate.api.cluster.CertificateMethods;
-import org.quorate.api.console.Consoles;
+import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.console.TicketMethods;
 import org.quorate.api.disks.DiskMethods;
 import org.quorate.api.hardware.CpuModelMethods;
@@ -58,7 +58,7 @@ import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.CapabilityMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.CephFile;
-import org.quorate.ceph.Place;
+import org.quorate.ceph.CephNode;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -95,8 +95,8 @@ class EveryMethodTest {
     Files.writeString(
         etcPve.resolve("ceph.conf"),
         "[global]\n\tfsid = 6f1c0a56-8f0b-4f0e-9a5e-0d2b6e1d7c11\n\tmon_host = 127.0.0.1\n");
-    Place ceph =
-        new Place(
+    CephNode ceph =
+        new CephNode(
             new NodeName("node1"),
             etcPve,
             host,
@@ -142,7 +142,8 @@ class EveryMethodTest {
                 new NodeName("node1"),
                 (other, request) -> List.of()),
             new PoolMethods(users, new PoolEditor(users), resources::members),
-            new TicketMethods(new Consoles(System::nanoTime), (user, path) -> Set.of("VM.Console")),
+            new TicketMethods(
+                new ConsoleTickets(System::nanoTime), (user, path) -> Set.of("VM.Console")),
             new ClusterBulkMethods(
                 () -> new TreeMap<>(Map.of(new VmId(100), new NodeName("node1"))), request -> null),
             new ClusterMethods(new OneNode(), resources, new GuestConfigs(etcPve)))) {

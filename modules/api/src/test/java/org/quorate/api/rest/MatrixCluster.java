@@ -15,12 +15,12 @@ import javax.net.ssl.SSLContext;
 import org.quorate.access.session.Sessions;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.token.ApiTokens;
+import org.quorate.api.ChangeAttributor;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.Method;
 import org.quorate.api.MethodTable;
-import org.quorate.api.OnBehalf;
 import org.quorate.api.Parameters;
-import org.quorate.api.console.Consoles;
+import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.daemon.ApiDaemon;
 import org.quorate.api.daemon.ApiSettings;
@@ -100,7 +100,7 @@ final class MatrixCluster implements AutoCloseable {
         new HttpsNodes(
             tls,
             peer -> Optional.of(new HttpsNodes.Address("127.0.0.1", servers.getFirst().port())));
-    Dispatcher dispatcher = new Dispatcher(node, table, NO_TASKS, others, OnBehalf.NOBODY);
+    Dispatcher dispatcher = new Dispatcher(node, table, NO_TASKS, others, ChangeAttributor.NOBODY);
 
     servers.add(
         RestServer.start(
@@ -108,7 +108,7 @@ final class MatrixCluster implements AutoCloseable {
             tls,
             dispatcher,
             sessions,
-            new NodeConsoles(node, new Consoles(System::nanoTime), others::console)));
+            new NodeConsoles(node, new ConsoleTickets(System::nanoTime), others::console)));
   }
 
   private static ApiSettings settings(Path directory, Path etcPve) {

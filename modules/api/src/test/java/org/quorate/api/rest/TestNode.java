@@ -16,19 +16,19 @@ import org.quorate.access.AccessControl;
 import org.quorate.access.login.LoginLog;
 import org.quorate.access.realm.PasswordCheck;
 import org.quorate.access.session.Sessions;
+import org.quorate.api.ChangeAttributor;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
-import org.quorate.api.OnBehalf;
 import org.quorate.api.access.AccessApi;
-import org.quorate.api.console.Consoles;
+import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.forward.HttpsNodes;
 import org.quorate.api.host.ShellMethods;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeTls;
 import org.quorate.api.qemu.ConsoleMethods;
-import org.quorate.api.reserve.Reserves;
+import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.vm.Guests;
@@ -51,7 +51,7 @@ public final class TestNode implements AutoCloseable {
   public final HttpsNodes others;
   public final List<String> failures = new ArrayList<>();
   public final Map<NodeName, HttpsNodes.Address> peers = new ConcurrentHashMap<>();
-  public final Consoles consoles = new Consoles(System::nanoTime);
+  public final ConsoleTickets consoles = new ConsoleTickets(System::nanoTime);
 
   /** Whether nodes of Proxmox VE are in the cluster. */
   public volatile boolean foreign;
@@ -93,8 +93,8 @@ public final class TestNode implements AutoCloseable {
             new Storages(etcPve.resolve("storage.cfg"), name));
     sets.add(new ConsoleMethods(none, consoles));
     sets.add(new ShellMethods(consoles));
-    table = new MethodTable(sets, access.store(), new Reserves(tree));
-    Dispatcher dispatcher = new Dispatcher(name, table, tasks, others, OnBehalf.NOBODY);
+    table = new MethodTable(sets, access.store(), new ReserveQuotas(tree));
+    Dispatcher dispatcher = new Dispatcher(name, table, tasks, others, ChangeAttributor.NOBODY);
     server =
         RestServer.start(
             new RestServer.Listen(InetAddress.getLoopbackAddress(), 0, refusalDelay),

@@ -26,8 +26,8 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import org.quorate.api.console.Console;
-import org.quorate.api.console.Shown;
+import org.quorate.api.console.ConsoleTarget;
+import org.quorate.api.console.ConsoleTicket;
 import org.quorate.model.UserId;
 
 /** One account cannot use up what all accounts share. */
@@ -35,7 +35,7 @@ class UserLimitsTest {
   private static final UserId ANNA = UserId.parse("anna@pve");
   private static final UserId BERT = UserId.parse("bert@pve");
   private static final String TOKENS = API + "/access/users/anna@pve/token/";
-  private static final Shown SCREEN = new Shown.Screen(Path.of("unused"));
+  private static final ConsoleTarget SCREEN = new ConsoleTarget.Screen(Path.of("unused"));
 
   private final CountDownLatch end = new CountDownLatch(1);
   private final Semaphore waiting = new Semaphore(0);
@@ -136,7 +136,7 @@ class UserLimitsTest {
     startTask(UserId.ROOT);
   }
 
-  private Console promise(UserId user) {
+  private ConsoleTicket promise(UserId user) {
     return node.consoles.promise("/nodes/one", user, SCREEN);
   }
 

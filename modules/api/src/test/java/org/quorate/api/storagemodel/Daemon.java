@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
+import org.quorate.api.ChangeAttributor;
 import org.quorate.api.Dispatcher;
-import org.quorate.api.OnBehalf;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.Page;
 import org.quorate.api.Request;
 import org.quorate.api.replication.ManualScheduler;
@@ -42,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
  * its next checkpoint (a line of a task's log, a look at the clock, a call between nodes), and its
  * lock directory becomes unusable, which keeps its background work away from the guests.
  */
-final class Daemon implements OtherNodes, InstantSource {
+final class Daemon implements NodeForwarder, InstantSource {
   static final int CONNECT_FAILED = 595;
   static final int ANSWER_FAILED = 596;
 
@@ -105,7 +105,7 @@ final class Daemon implements OtherNodes, InstantSource {
           return new Upid(new NodeName(node), 1, 1, 1, type, id, user.toString());
         };
     Dispatcher dispatcher =
-        new Dispatcher(new NodeName(node), api.table(), tasks, this, OnBehalf.NOBODY);
+        new Dispatcher(new NodeName(node), api.table(), tasks, this, ChangeAttributor.NOBODY);
     Object answer = execute(() -> dispatcher.answer(request));
     JsonMapper json = JsonMapper.shared();
     return answer instanceof Page

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
-import org.quorate.ceph.Place;
+import org.quorate.ceph.CephNode;
 import org.quorate.model.config.CephConfig;
 import tools.jackson.databind.JsonNode;
 
 /** Looks settings up in ceph.conf and then in the monitors' configuration database. */
 public final class ConfigValues {
-  private final Place place;
+  private final CephNode place;
 
-  public ConfigValues(Place place) {
+  public ConfigValues(CephNode place) {
     this.place = place;
   }
 

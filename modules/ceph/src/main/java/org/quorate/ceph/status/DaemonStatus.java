@@ -10,15 +10,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.quorate.ceph.Kind;
-import org.quorate.ceph.Place;
+import org.quorate.ceph.CephNode;
+import org.quorate.ceph.DaemonType;
 import tools.jackson.databind.JsonNode;
 
 /** The monitors, managers and metadata servers, with their states and versions. */
 public final class DaemonStatus {
-  private final Place place;
+  private final CephNode place;
 
-  public DaemonStatus(Place place) {
+  public DaemonStatus(CephNode place) {
     this.place = place;
   }
 
@@ -26,7 +26,7 @@ public final class DaemonStatus {
     JsonNode status = place.json("quorum_status");
     Set<String> quorum = new HashSet<>();
     status.path("quorum_names").forEach(name -> quorum.add(name.asString("")));
-    Map<String, JsonNode> known = metadata(Kind.MONITOR);
+    Map<String, JsonNode> known = metadata(DaemonType.MONITOR);
     List<Object> rows = new ArrayList<>();
     for (JsonNode monitor : status.path("monmap").path("mons")) {
       String name = monitor.path("name").asString("");
@@ -42,7 +42,7 @@ public final class DaemonStatus {
 
   public List<Object> managers() throws IOException {
     JsonNode dump = place.json("mgr", "dump");
-    Map<String, JsonNode> known = metadata(Kind.MANAGER);
+    Map<String, JsonNode> known = metadata(DaemonType.MANAGER);
     List<Object> rows = new ArrayList<>();
     String active = dump.path("active_name").asString("");
     if (!active.isEmpty()) {
@@ -57,7 +57,7 @@ public final class DaemonStatus {
 
   public List<Object> metadataServers() throws IOException {
     JsonNode dump = place.json("fs", "dump");
-    Map<String, JsonNode> known = metadata(Kind.METADATA);
+    Map<String, JsonNode> known = metadata(DaemonType.METADATA);
     List<Object> rows = new ArrayList<>();
     for (JsonNode standby : dump.path("standbys")) {
       String name = standby.path("name").asString("");
@@ -78,7 +78,7 @@ public final class DaemonStatus {
     return rows;
   }
 
-  private Map<String, JsonNode> metadata(Kind kind) throws IOException {
+  private Map<String, JsonNode> metadata(DaemonType kind) throws IOException {
     Map<String, JsonNode> all = new LinkedHashMap<>();
     for (JsonNode one : CephJson.all(place.json(kind.word(), "metadata"))) {
       all.put(one.path("name").asString(""), one);
@@ -103,10 +103,10 @@ public final class DaemonStatus {
   public Map<String, Object> versions(boolean whole) throws IOException {
 
     Map<String, Object> all = new LinkedHashMap<>();
-    for (Kind kind : Kind.values()) {
+    for (DaemonType kind : DaemonType.values()) {
       Map<String, Object> rows = new LinkedHashMap<>();
       for (var daemon : CephJson.all(place.json(kind.word(), "metadata"))) {
-        String id = daemon.path(kind == Kind.OSD ? "id" : "name").asString("");
+        String id = daemon.path(kind == DaemonType.OSD ? "id" : "name").asString("");
         Object told =
             whole ? plain(daemon) : row(daemon, "hostname", "ceph_version", "ceph_version_short");
         rows.put(id + "@" + daemon.path("hostname").asString(""), told);

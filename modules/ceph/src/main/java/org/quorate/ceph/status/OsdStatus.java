@@ -7,16 +7,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.quorate.ceph.Place;
+import org.quorate.ceph.CephNode;
 import tools.jackson.databind.JsonNode;
 
 /** The OSDs: the CRUSH tree with their usage, and the devices of each. */
 public final class OsdStatus {
   private static final long KIB = 1024;
 
-  private final Place place;
+  private final CephNode place;
 
-  public OsdStatus(Place place) {
+  public OsdStatus(CephNode place) {
     this.place = place;
   }
 

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.quorate.ceph.Place;
+import org.quorate.ceph.CephNode;
 import org.quorate.ceph.Pools;
 import tools.jackson.databind.JsonNode;
 
@@ -25,9 +25,9 @@ public final class PoolStatus {
           "nosizechange",
           "write_fadvise_dontneed");
 
-  private final Place place;
+  private final CephNode place;
 
-  public PoolStatus(Place place) {
+  public PoolStatus(CephNode place) {
     this.place = place;
   }
 

@@ -2,7 +2,7 @@ package org.quorate.cli.backup;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** {@code qmrestore}: a VM is made from its backup. */
 public final class Qmrestore implements Program {
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     return ApiCommand.of("qmrestore", Verb.POST, "/nodes/{node}/qemu")
         .described("Make a VM from a backup.")
         .arguments("archive", "vmid")
@@ -22,7 +22,7 @@ public final class Qmrestore implements Program {
   }
 
   /** A file is looked for where the command was typed. */
-  private static String archive(Session session, String typed) {
+  private static String archive(CommandSession session, String typed) {
     return typed.contains(":") ? typed : session.cwd().resolve(typed).normalize().toString();
   }
 }

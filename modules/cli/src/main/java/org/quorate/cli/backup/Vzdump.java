@@ -2,7 +2,7 @@ package org.quorate.cli.backup;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** {@code vzdump}: guests are saved, also while they run. */
 public final class Vzdump implements Program {
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     return ApiCommand.of("vzdump", Verb.POST, "/nodes/{node}/vzdump")
         .rest("vmid")
         .example("vzdump 100 101 --storage backups --compress zstd")

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.quorate.api.beside.BesideProxmoxVe;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.Programs;
 import org.quorate.cli.fence.FenceCommands;
 import org.quorate.cli.hamanager.HaManager;
@@ -40,13 +40,13 @@ public final class BesideCommands implements Program {
   public static void main(String[] arguments) {
     BesideProxmoxVe host = BesideProxmoxVe.ofThisHost(System.err::println);
     int code =
-        Programs.run(new BesideCommands(host), Arrays.asList(arguments), OwnTerminal.of(host));
+        Programs.run(new BesideCommands(host), Arrays.asList(arguments), ProcessTerminal.of(host));
     System.out.flush();
     System.exit(code); // connections to Corosync have threads of their own
   }
 
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec program =
         Commands.group(
             "quorate",
@@ -75,7 +75,7 @@ public final class BesideCommands implements Program {
     return program;
   }
 
-  private CommandSpec completion(Session session) {
+  private CommandSpec completion(CommandSession session) {
     return Commands.command(
         "completion",
         "Print the tab completion for bash, which the package installs.",
@@ -96,7 +96,7 @@ public final class BesideCommands implements Program {
     spec.subcommands().values().forEach(line -> renamed(line.getCommandSpec()));
   }
 
-  private CommandSpec takeover(Session session) {
+  private CommandSpec takeover(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "takeover",
@@ -114,7 +114,7 @@ public final class BesideCommands implements Program {
     return spec.addPositional(node("whose HA changes hands; by default this one"));
   }
 
-  private CommandSpec giveback(Session session) {
+  private CommandSpec giveback(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "giveback",
@@ -191,7 +191,7 @@ public final class BesideCommands implements Program {
             .build());
   }
 
-  private CommandSpec fence(Session session) {
+  private CommandSpec fence(CommandSession session) {
     return Commands.command(
         "fence",
         "Asks each node's fence devices for its power, which changes nothing: a device that does"

@@ -33,12 +33,12 @@ public final class Client {
       return converse(channel, argv);
     } catch (IOException unreachable) {
       if (argv.equals(List.of("--train"))) {
-        return Training.run();
+        return ClientTraining.run();
       }
       if (Offline.knows(argv)) {
         return Offline.run(argv);
       }
-      return new DaemonStart(path, DaemonStart::isUnderWay, System.err).run(argv, unreachable);
+      return new DaemonWait(path, DaemonWait::isUnderWay, System.err).run(argv, unreachable);
     }
   }
 
@@ -49,9 +49,9 @@ public final class Client {
   /** What breaks once the command was sent is no reason to send it again. */
   static int converse(SocketChannel channel, List<String> argv) {
     try {
-      return new Conversation(channel).run(argv);
+      return new ClientSession(channel).run(argv);
     } catch (IOException broken) {
-      return cannotRun(argv.getFirst(), Conversation.CUT_SHORT);
+      return cannotRun(argv.getFirst(), ClientSession.CUT_SHORT);
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
@@ -25,7 +25,7 @@ public final class FenceCommands {
   private static final String ROOT = "/cluster/ha/quorate/fencing";
   private static final String FORCE = "Also if guests run there or quorum would be lost.";
 
-  private final Session session;
+  private final CommandSession session;
   private final CommandSpec group =
       Commands.group(
           "fence",
@@ -34,11 +34,11 @@ public final class FenceCommands {
           "quorate fence test node2",
           "quorate fence drill node2");
 
-  private FenceCommands(Session session) {
+  private FenceCommands(CommandSession session) {
     this.session = session;
   }
 
-  public static CommandSpec spec(Session session) {
+  public static CommandSpec spec(CommandSession session) {
     FenceCommands commands = new FenceCommands(session);
     commands.addQueries();
     commands.addSwitching();

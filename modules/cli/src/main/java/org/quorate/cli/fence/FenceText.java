@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
 import picocli.CommandLine.ParseResult;
 
@@ -18,7 +18,7 @@ final class FenceText {
 
   private FenceText() {}
 
-  static int list(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     session
         .out()
         .println(
@@ -68,13 +68,13 @@ final class FenceText {
         : "-";
   }
 
-  private static void note(Session session, Map<?, ?> row, String key) {
+  private static void note(CommandSession session, Map<?, ?> row, String key) {
     if (row.containsKey(key)) {
       session.out().println(key + ": " + Rows.text(row, key));
     }
   }
 
-  static int options(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int options(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> options) {
       note(session, options, "delay");
       note(session, options, "power-on");
@@ -83,7 +83,7 @@ final class FenceText {
   }
 
   /** Of "status" and "test". */
-  static int answers(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int answers(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     for (Map<?, ?> row : Rows.of(answer)) {
       String power = Rows.text(row, "power");
       String said =
@@ -104,7 +104,7 @@ final class FenceText {
   }
 
   /** Of "on", "off", "cycle" and "drill". */
-  static int switched(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int switched(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (!(answer instanceof Map<?, ?> done)) {
       return 0;
     }
@@ -138,7 +138,7 @@ final class FenceText {
     return 0;
   }
 
-  static int confirmed(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int confirmed(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> done) {
       session
           .out()

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.model.ServiceId;
 
 /** Warns whoever wants a guest to run that it cannot fail over, or breaks the promised capacity. */
@@ -12,7 +12,7 @@ final class CapacityWarning {
   private CapacityWarning() {}
 
   /** Does the call, then looks; the call's own outcome is the command's. */
-  static int after(Session session, Verb verb, String path, Map<String, String> given)
+  static int after(CommandSession session, Verb verb, String path, Map<String, String> given)
       throws Exception {
     session.calls().call(verb, path, given);
     if (verb == Verb.POST) {
@@ -34,7 +34,7 @@ final class CapacityWarning {
     return 0;
   }
 
-  private static void warnOfNoFailover(Session session, ServiceId sid) {
+  private static void warnOfNoFailover(CommandSession session, ServiceId sid) {
     try {
       if (session.calls().call(Verb.GET, "/cluster/ha/quorate/why/" + sid, Map.of())
               instanceof Map<?, ?> why

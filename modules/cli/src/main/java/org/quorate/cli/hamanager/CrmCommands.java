@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
@@ -17,7 +17,7 @@ final class CrmCommands {
 
   private CrmCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec crm =
         Commands.group(
             "crm-command",
@@ -31,8 +31,8 @@ final class CrmCommands {
         crm,
         session,
         arguments,
-        MotionCommands.of("migrate", "ha-manager crm-command migrate vm:100 node2"),
-        MotionCommands.of("relocate", "ha-manager crm-command relocate vm:100 node2"),
+        MigrationCommands.of("migrate", "ha-manager crm-command migrate vm:100 node2"),
+        MigrationCommands.of("relocate", "ha-manager crm-command relocate vm:100 node2"),
         ApiCommand.of("stop", Verb.POST, OWN + "/stop/{sid}")
             .arguments("sid", "timeout")
             .example("ha-manager crm-command stop vm:100 60")
@@ -60,7 +60,7 @@ final class CrmCommands {
   }
 
   /** Who will not leave the node, before somebody relies on its being empty. */
-  private static int staying(Session session, @Nullable Object answer, ParseResult parsed) {
+  private static int staying(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> order && order.get("staying") instanceof List<?> guests) {
       for (Object guest : guests) {
         Map<?, ?> one = (Map<?, ?>) guest;

@@ -2,7 +2,7 @@ package org.quorate.cli.hamanager;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
@@ -17,7 +17,7 @@ public final class HaManager implements Program {
   private static final String GROUP = GROUPS + "/{group}";
 
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec program =
         Commands.group(
             "ha-manager",
@@ -49,8 +49,8 @@ public final class HaManager implements Program {
             .show(HaText::config),
         why(),
         forecast(),
-        MotionCommands.of("migrate", "ha-manager migrate vm:100 node2"),
-        MotionCommands.of("relocate", "ha-manager relocate vm:100 node2"));
+        MigrationCommands.of("migrate", "ha-manager migrate vm:100 node2"),
+        MigrationCommands.of("relocate", "ha-manager relocate vm:100 node2"));
     program.addSubcommand("status", StatusCommand.spec(session));
     groups(program, session, arguments);
     program.addSubcommand("rules", RuleCommands.spec(session, arguments));
@@ -62,7 +62,7 @@ public final class HaManager implements Program {
   }
 
   /** What Proxmox VE's own {@code ha-manager} does not know, and the status with it. */
-  public static void addOwn(CommandSpec group, Session session, List<String> arguments) {
+  public static void addOwn(CommandSpec group, CommandSession session, List<String> arguments) {
     Commands.add(group, session, arguments, why(), forecast());
     group.addSubcommand("status", StatusCommand.spec(session));
     group.addSubcommand("probe", ProbeCommands.spec(session, arguments));
@@ -83,7 +83,7 @@ public final class HaManager implements Program {
         .show(InsightText::forecast);
   }
 
-  private static void groups(CommandSpec program, Session session, List<String> arguments) {
+  private static void groups(CommandSpec program, CommandSession session, List<String> arguments) {
     Commands.add(
         program,
         session,

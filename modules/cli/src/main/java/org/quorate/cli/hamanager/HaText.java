@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
 import org.quorate.model.config.Flag;
 import picocli.CommandLine.ParseResult;
@@ -22,7 +22,7 @@ final class HaText {
    *
    * @param all those of probes, too, that are answered
    */
-  static void status(Session session, @Nullable Object answer, boolean all) {
+  static void status(CommandSession session, @Nullable Object answer, boolean all) {
     for (Map<?, ?> row : Rows.of(answer)) {
       boolean asItShouldBe = Flag.isOn(String.valueOf(row.get("healthy")));
       if (all || !asItShouldBe) {
@@ -31,7 +31,7 @@ final class HaText {
     }
   }
 
-  static int groups(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int groups(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> rows) {
       for (Object row : rows) {
         Map<String, String> properties = new TreeMap<>();
@@ -45,7 +45,7 @@ final class HaText {
     return 0;
   }
 
-  static int config(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int config(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> rows) {
       for (Object row : rows) {
         Map<String, String> properties = new TreeMap<>();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import picocli.CommandLine.ParseResult;
 
 /** Explanations and forecasts for people. */
@@ -17,7 +17,7 @@ final class InsightText {
 
   private InsightText() {}
 
-  static int why(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int why(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (!(answer instanceof Map<?, ?> why)) {
       return 0;
     }
@@ -53,7 +53,7 @@ final class InsightText {
     return 0;
   }
 
-  private static void section(Session session, String title, List<?> lines) {
+  private static void section(CommandSession session, String title, List<?> lines) {
     String label = title + ":";
     for (Object line : lines) {
       session.out().printf("  %-11s%s%n", label, line);
@@ -71,7 +71,7 @@ final class InsightText {
     return why.get(key) instanceof List<?> list ? list : List.of();
   }
 
-  static int forecast(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int forecast(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> forecasts) {
       for (Object forecast : forecasts) {
         if (forecast instanceof Map<?, ?> map) {

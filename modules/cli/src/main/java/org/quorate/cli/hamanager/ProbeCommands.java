@@ -3,7 +3,7 @@ package org.quorate.cli.hamanager;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
@@ -18,7 +18,7 @@ final class ProbeCommands {
 
   private ProbeCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec probes =
         Commands.group(
             "probe",
@@ -47,7 +47,7 @@ final class ProbeCommands {
   }
 
   /** One line a guest, and beneath it why its probe has no effect. */
-  private static int list(Session session, @Nullable Object answer, ParseResult parsed) {
+  private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     for (var row : Rows.of(answer)) {
       Object health = row.get("health");
       String disabled = Flag.isOn(String.valueOf(row.get("disable"))) ? " (disabled)" : "";

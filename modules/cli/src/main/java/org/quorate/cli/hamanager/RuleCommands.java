@@ -2,7 +2,7 @@ package org.quorate.cli.hamanager;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,7 +14,7 @@ final class RuleCommands {
 
   private RuleCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec rules =
         Commands.group(
             "rules",

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
 import org.quorate.model.config.Flag;
 import picocli.CommandLine.ParseResult;
@@ -17,7 +17,7 @@ final class RulesText {
   private RulesText() {}
 
   /** One line a rule, and beneath it why it has no effect. */
-  static int list(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     for (Map<?, ?> row : Rows.of(answer)) {
       session.out().println(row.get("rule") + ": " + sentence(row));
       Object problem = row.get("problem");
@@ -42,7 +42,7 @@ final class RulesText {
     return text.append(row.containsKey("disable") ? " (disabled)" : "").toString();
   }
 
-  static int config(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int config(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     for (Map<?, ?> row : Rows.of(answer)) {
       Map<String, Object> properties = new TreeMap<>();
       row.forEach((key, value) -> properties.put(String.valueOf(key), value));

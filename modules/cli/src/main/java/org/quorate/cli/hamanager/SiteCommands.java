@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,7 +16,7 @@ final class SiteCommands {
 
   private SiteCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec site =
         Commands.group(
             "site",
@@ -44,7 +44,7 @@ final class SiteCommands {
   }
 
   /** One line a site. */
-  private static int list(Session session, @Nullable Object answer, ParseResult parsed) {
+  private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> rows) {
       for (Object one : rows) {
         if (one instanceof Map<?, ?> row) {

@@ -3,7 +3,7 @@ package org.quorate.cli.hamanager;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.OutputFormat;
@@ -19,7 +19,7 @@ final class StatusCommand {
 
   private StatusCommand() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "status",
@@ -41,7 +41,7 @@ final class StatusCommand {
     return spec;
   }
 
-  private static int run(Session session, ParseResult parsed) throws Exception {
+  private static int run(CommandSession session, ParseResult parsed) throws Exception {
     Object rows = ask(session, "current");
     boolean verbose =
         parsed.hasMatchedOption(VERBOSE)
@@ -59,7 +59,7 @@ final class StatusCommand {
     return 0;
   }
 
-  private static @Nullable Object ask(Session session, String what) {
+  private static @Nullable Object ask(CommandSession session, String what) {
     return session.calls().call(Verb.GET, STATUS + what, Map.of());
   }
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.DataText;
 import org.quorate.cli.output.Units;
 import picocli.CommandLine.ParseResult;
@@ -13,12 +13,12 @@ import picocli.CommandLine.ParseResult;
 final class CephText {
   private CephText() {}
 
-  static int data(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int data(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     session.out().println(DataText.of(answer, session.columns()));
     return 0;
   }
 
-  static int health(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int health(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     List<?> checks = list(answer);
     if (checks.isEmpty()) {
       session.out().println("Ceph is well.");
@@ -31,7 +31,7 @@ final class CephText {
     return 0;
   }
 
-  static int pools(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int pools(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     session
         .out()
         .printf(
@@ -59,7 +59,7 @@ final class CephText {
     return count instanceof Number number ? Units.bytes(number.doubleValue()) : "-";
   }
 
-  static int status(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     Map<?, ?> status = map(answer);
     Map<?, ?> health = map(status.get("health"));
     List<String> lines = new ArrayList<>(List.of("  cluster:"));

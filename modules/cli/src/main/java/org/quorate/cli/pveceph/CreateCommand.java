@@ -7,7 +7,7 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
@@ -23,7 +23,7 @@ final class CreateCommand {
    * @param variable the path's, and the option that gives it
    * @param usual what it is otherwise; empty for the node's name
    */
-  static CommandSpec spec(Session session, String kind, String variable, String usual) {
+  static CommandSpec spec(CommandSession session, String kind, String variable, String usual) {
     String template = "/nodes/{node}/ceph/" + kind + "/{" + variable + "}";
     List<Parameters.Declared> declared =
         session.methods().stream()

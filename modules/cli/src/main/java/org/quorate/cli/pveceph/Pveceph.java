@@ -2,7 +2,7 @@ package org.quorate.cli.pveceph;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
@@ -16,7 +16,7 @@ public final class Pveceph implements Program {
   private static final String OSD = CEPH + "/osd/{osdid}";
 
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec pveceph =
         Commands.group(
             "pveceph",
@@ -58,7 +58,7 @@ public final class Pveceph implements Program {
   }
 
   private static CommandSpec daemons(
-      Session session, List<String> arguments, String kind, String variable, String what) {
+      CommandSession session, List<String> arguments, String kind, String variable, String what) {
     CommandSpec group =
         Commands.group(kind, "Make or remove " + what + ".", "pveceph " + kind + " create");
     group.addSubcommand("create", CreateCommand.spec(session, kind, variable, ""));
@@ -71,7 +71,7 @@ public final class Pveceph implements Program {
     return group;
   }
 
-  private static CommandSpec osds(Session session, List<String> arguments) {
+  private static CommandSpec osds(CommandSession session, List<String> arguments) {
     CommandSpec group =
         Commands.group("osd", "The disks that Ceph has.", "pveceph osd create /dev/sdb");
     Commands.add(
@@ -92,7 +92,7 @@ public final class Pveceph implements Program {
     return group;
   }
 
-  private static CommandSpec pools(Session session, List<String> arguments) {
+  private static CommandSpec pools(CommandSession session, List<String> arguments) {
     CommandSpec group =
         Commands.group("pool", "What guests' disks are cut from.", "pveceph pool ls");
     Commands.add(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.TaskFollower;
@@ -17,7 +17,7 @@ final class StretchCommands {
 
   private StretchCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec stretch =
         Commands.group(
             "stretch",
@@ -41,7 +41,7 @@ final class StretchCommands {
     return stretch;
   }
 
-  private static int status(Session session, @Nullable Object answer, ParseResult parsed) {
+  private static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (!(answer instanceof Map<?, ?> told)) {
       return 0;
     }
@@ -57,14 +57,14 @@ final class StretchCommands {
     return 0;
   }
 
-  private static void lines(Session session, String title, @Nullable Object lines) {
+  private static void lines(CommandSession session, String title, @Nullable Object lines) {
     if (lines instanceof List<?> all && !all.isEmpty()) {
       session.out().println("\n" + title);
       all.forEach(line -> session.out().println("  * " + line));
     }
   }
 
-  private static int tiebreaker(Session session, @Nullable Object answer, ParseResult parsed)
+  private static int tiebreaker(CommandSession session, @Nullable Object answer, ParseResult parsed)
       throws Exception {
     if (!(answer instanceof Map<?, ?> step)) {
       return TaskFollower.show(session, answer);

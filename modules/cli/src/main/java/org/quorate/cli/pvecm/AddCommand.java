@@ -12,7 +12,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.cluster.PeerCertificate;
 import org.quorate.api.cluster.join.JoinInformation;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.api.pki.Fingerprint;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.TaskFollower;
@@ -34,7 +34,7 @@ final class AddCommand {
 
   private AddCommand() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec spec =
         ApiCommand.of("add", Verb.POST, "/cluster/config/join")
             .arguments("hostname")
@@ -57,7 +57,7 @@ final class AddCommand {
     return spec;
   }
 
-  private static int join(Session session, String path, Map<String, String> given)
+  private static int join(CommandSession session, String path, Map<String, String> given)
       throws IOException, InterruptedException {
     requireAlone(session);
     Map<String, String> parameters = new LinkedHashMap<>(given);
@@ -82,11 +82,11 @@ final class AddCommand {
   }
 
   /** Said before anyone types a password for nothing. */
-  private static void requireAlone(Session session) {
+  private static void requireAlone(CommandSession session) {
     var unused = session.calls().call(Verb.GET, "/cluster/quorate/join", Map.of());
   }
 
-  private static Fingerprint confirmed(Session session, String host)
+  private static Fingerprint confirmed(CommandSession session, String host)
       throws IOException, InterruptedException {
     Fingerprint shown = PeerCertificate.fingerprintOf(host);
     if (!session.tty()) {
@@ -114,7 +114,7 @@ final class AddCommand {
     return shown;
   }
 
-  private static String line(Session session) throws IOException {
+  private static String line(CommandSession session) throws IOException {
     InputStream in = session.in();
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     int b;

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 
 /**
  * What quorate-clusterfs says of itself at the end of {@code pvecm status}: what it can promise for
@@ -21,7 +21,7 @@ public final class ConfigurationText {
   private ConfigurationText() {}
 
   /** Empty when there is nothing, or quorate-clusterfs does not answer. */
-  static String of(Session session) {
+  static String of(CommandSession session) {
     try {
       String path = "/nodes/" + session.node() + "/quorate/clusterfs";
       return session.calls().call(Verb.GET, path, Map.of()) instanceof Map<?, ?> status
@@ -33,7 +33,7 @@ public final class ConfigurationText {
   }
 
   /** The nodes whose database is short of disk space. */
-  private static String space(Session session, Map<?, ?> status) {
+  private static String space(CommandSession session, Map<?, ?> status) {
     Map<String, Object> warnings = publishedSpaceWarnings(session);
     if (status.get("space") instanceof Map<?, ?> own) { // newer than what it has published
       warnings.put(String.valueOf(status.get("node")), String.valueOf(own.get("warning")));
@@ -46,7 +46,7 @@ public final class ConfigurationText {
             .collect(Collectors.joining("", "\nDisk space\n----------\n", ""));
   }
 
-  private static Map<String, Object> publishedSpaceWarnings(Session session) {
+  private static Map<String, Object> publishedSpaceWarnings(CommandSession session) {
     Map<String, Object> warnings = new TreeMap<>();
     try {
       if (session.calls().call(Verb.GET, "/cluster/status", Map.of()) instanceof List<?> rows) {
@@ -63,7 +63,7 @@ public final class ConfigurationText {
   }
 
   /** Clocks that are wrong. */
-  private static String clocks(Session session) {
+  private static String clocks(CommandSession session) {
     try {
       String path = "/nodes/" + session.node() + "/quorate/clock";
       return session.calls().call(Verb.GET, path, Map.of()) instanceof Map<?, ?> told
@@ -80,7 +80,7 @@ public final class ConfigurationText {
   }
 
   /** Lines of configuration files that have no effect, or were read with a guess. */
-  private static String notices(Session session) {
+  private static String notices(CommandSession session) {
     Object answer;
     try {
       answer = session.calls().call(Verb.GET, "/cluster/quorate/notices", Map.of());

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.cluster.ClusterFiles;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
@@ -27,7 +27,7 @@ import picocli.CommandLine.ParseResult;
 final class KeyCommands {
   private KeyCommands() {}
 
-  static void add(CommandSpec pvecm, Session session, List<String> arguments) {
+  static void add(CommandSpec pvecm, CommandSession session, List<String> arguments) {
     Commands.add(
         pvecm,
         session,
@@ -43,7 +43,7 @@ final class KeyCommands {
     pvecm.addSubcommand("mtunnel", mtunnel(session));
   }
 
-  private static CommandSpec keygen(Session session) {
+  private static CommandSpec keygen(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "keygen",
@@ -71,7 +71,7 @@ final class KeyCommands {
     }
   }
 
-  private static CommandSpec updatecerts(Session session) {
+  private static CommandSpec updatecerts(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "updatecerts",
@@ -117,7 +117,7 @@ final class KeyCommands {
     return Flag.parse(parsed.matchedOptionValue(option, "0")).orElse(true);
   }
 
-  private static CommandSpec mtunnel(Session session) {
+  private static CommandSpec mtunnel(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "mtunnel",

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,7 +15,7 @@ final class LinkCommands {
 
   private LinkCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec link =
         Commands.group(
             "link",
@@ -38,7 +38,7 @@ final class LinkCommands {
     return link;
   }
 
-  private static int list(Session session, @Nullable Object answer) {
+  private static int list(CommandSession session, @Nullable Object answer) {
     session.out().printf("%4s  %-15s %-39s %s%n", "Link", "Node", "Address", "Connected");
     if (answer instanceof List<?> rows) {
       for (Object row : rows) {

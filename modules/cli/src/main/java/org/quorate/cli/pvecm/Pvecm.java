@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** {@code pvecm}: makes a cluster, joins one, and tells how it stands. */
 public final class Pvecm implements Program {
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec program =
         Commands.group(
             "pvecm",
@@ -45,7 +45,8 @@ public final class Pvecm implements Program {
     return program;
   }
 
-  private static int removed(Session session, @Nullable Object notes) throws InterruptedException {
+  private static int removed(CommandSession session, @Nullable Object notes)
+      throws InterruptedException {
     int code = TaskFollower.show(session, notes);
     if (session.tty()) {
       session
@@ -58,7 +59,7 @@ public final class Pvecm implements Program {
   }
 
   /** What a pipe carries on goes to standard output, what a person reads beside it does not. */
-  private static int token(Session session, @Nullable Object answer) {
+  private static int token(CommandSession session, @Nullable Object answer) {
     if (answer instanceof Map<?, ?> told) {
       if (session.tty()) {
         session

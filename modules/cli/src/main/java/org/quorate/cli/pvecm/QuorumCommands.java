@@ -7,7 +7,7 @@ import org.quorate.cli.schema.Options;
 import org.quorate.corosync.quorum.VoteQuorum;
 import org.quorate.corosync.status.ClusterStatus;
 import org.quorate.corosync.status.FailureText;
-import org.quorate.corosync.status.Outside;
+import org.quorate.corosync.status.IsolationReason;
 import org.quorate.corosync.status.StatusReader;
 import org.quorate.corosync.status.StatusText;
 import org.quorate.corosync.status.TokenAdvice;
@@ -42,7 +42,9 @@ public final class QuorumCommands {
               out.print(FailureText.of(status));
               out.print(TokenAdvice.ofThisNode());
               if (!status.quorum().quorate()) {
-                Outside.ofThisNode().why().ifPresent(why -> out.println("\nOutside: " + why));
+                IsolationReason.ofThisNode()
+                    .why()
+                    .ifPresent(why -> out.println("\nOutside: " + why));
               }
               out.print(more.get());
               return status.quorum().quorate() ? 0 : NOT_QUORATE;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.TaskFollower;
@@ -17,7 +17,7 @@ final class WitnessCommands {
 
   private WitnessCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec device =
         Commands.group(
             "qdevice",
@@ -39,7 +39,7 @@ final class WitnessCommands {
     return device;
   }
 
-  private static int status(Session session, @Nullable Object answer, ParseResult parsed) {
+  private static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> told) {
       told.forEach((key, value) -> session.out().printf("%-24s %s%n", key + ":", value));
     }
@@ -49,7 +49,7 @@ final class WitnessCommands {
   /**
    * Without ssh there is a next step: a command for the witness, and what to do with its answer.
    */
-  private static int next(Session session, @Nullable Object answer, ParseResult parsed)
+  private static int next(CommandSession session, @Nullable Object answer, ParseResult parsed)
       throws Exception {
     if (!(answer instanceof Map<?, ?> step)) {
       return TaskFollower.show(session, answer);

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.quorate.api.ApiException;
 import org.quorate.api.Method;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
@@ -22,9 +22,9 @@ final class ApiTree {
   private static final Map<String, String> NAMED_BY =
       Map.of("volume", "volid", "snapname", "name", "service", "service", "rule", "rule");
 
-  private final Session session;
+  private final CommandSession session;
 
-  ApiTree(Session session) {
+  ApiTree(CommandSession session) {
     this.session = session;
   }
 

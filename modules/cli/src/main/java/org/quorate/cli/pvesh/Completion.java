@@ -8,7 +8,7 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Parameters;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.model.InvalidInput;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,7 +41,7 @@ final class Completion {
 
   private Completion() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             COMMAND,
@@ -57,7 +57,7 @@ final class Completion {
     return spec;
   }
 
-  static List<String> candidates(Session session, List<String> words) {
+  static List<String> candidates(CommandSession session, List<String> words) {
     if (words.isEmpty()) {
       return List.of();
     }
@@ -71,7 +71,7 @@ final class Completion {
     return all.filter(one -> one.startsWith(typed)).sorted().toList();
   }
 
-  private static Stream<String> paths(Session session, String typed) {
+  private static Stream<String> paths(CommandSession session, String typed) {
     String parent = typed.substring(0, typed.lastIndexOf('/') + 1);
     try {
       return new ApiTree(session)
@@ -82,7 +82,7 @@ final class Completion {
     }
   }
 
-  private static Stream<String> parameters(Session session, List<String> words) {
+  private static Stream<String> parameters(CommandSession session, List<String> words) {
     Verb verb = Pvesh.VERBS.get(words.getFirst());
     if (verb == null) {
       return Stream.of();

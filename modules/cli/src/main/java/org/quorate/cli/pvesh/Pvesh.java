@@ -13,7 +13,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.TextStyle;
 import org.quorate.cli.schema.Abbreviation;
 import org.quorate.cli.schema.Commands;
@@ -38,7 +38,7 @@ public final class Pvesh implements Program {
       List.of("output-format", "quiet", "noproxy", "human-readable", "noborder", "noheader");
 
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec program =
         Commands.group(
             "pvesh",
@@ -68,7 +68,7 @@ public final class Pvesh implements Program {
     return Collections.unmodifiableMap(verbs);
   }
 
-  private static CommandSpec verb(Session session, String name, Verb verb) {
+  private static CommandSpec verb(CommandSession session, String name, Verb verb) {
     CommandSpec spec =
         Commands.command(
             name,
@@ -105,7 +105,7 @@ public final class Pvesh implements Program {
         .build();
   }
 
-  private static CommandSpec list(Session session) {
+  private static CommandSpec list(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "ls",
@@ -124,7 +124,7 @@ public final class Pvesh implements Program {
     return spec;
   }
 
-  private static int call(Session session, Verb verb, ParseResult parsed) throws Exception {
+  private static int call(CommandSession session, Verb verb, ParseResult parsed) throws Exception {
     List<String> words = parsed.matchedPositionalValue(0, List.<String>of());
     if (words.isEmpty()) {
       throw new InvalidInput("a path is missing, such as /nodes: see 'pvesh ls /'");
@@ -183,7 +183,7 @@ public final class Pvesh implements Program {
 
   /** Parameters may be shortened; the method decides on those that it does not have. */
   private static Map<String, String> writtenOut(
-      Session session, Verb verb, String path, Map<String, String> given) {
+      CommandSession session, Verb verb, String path, Map<String, String> given) {
     List<String> names = new ArrayList<>(OWN);
     try {
       MethodTable.find(session.methods(), verb, path).method().parameters().declared().stream()
@@ -215,7 +215,7 @@ public final class Pvesh implements Program {
     return Flag.isOn(value);
   }
 
-  private static void refuseOtherNodes(Session session, Verb verb, String path) {
+  private static void refuseOtherNodes(CommandSession session, Verb verb, String path) {
     MethodTable.Found found = MethodTable.find(session.methods(), verb, path);
     String node = found.variables().getOrDefault("node", "localhost");
     boolean here = node.equals("localhost") || node.equals(session.node().value());

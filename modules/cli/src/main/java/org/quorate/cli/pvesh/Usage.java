@@ -8,7 +8,7 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.api.schema.Permissions;
 import org.quorate.cli.schema.Commands;
 import org.quorate.model.InvalidInput;
@@ -25,7 +25,7 @@ final class Usage {
 
   private Usage() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "usage",
@@ -52,7 +52,7 @@ final class Usage {
     return spec;
   }
 
-  private static int show(Session session, ParseResult parsed) {
+  private static int show(CommandSession session, ParseResult parsed) {
     String path = Pvesh.normal(parsed.matchedPositionalValue(0, "/"));
     String only = parsed.matchedOptionValue(COMMAND, "");
     boolean verbose = Flag.isOn(parsed.matchedOptionValue(VERBOSE, "0"));

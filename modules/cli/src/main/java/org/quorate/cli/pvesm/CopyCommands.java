@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.api.storage.ExportedImage;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
@@ -36,7 +36,7 @@ final class CopyCommands {
 
   private CopyCommands() {}
 
-  static CommandSpec export(Session session) {
+  static CommandSpec export(CommandSession session) {
     return command(
         "export",
         "Write a disk of a stopped guest to a file, or to the standard output.",
@@ -44,7 +44,7 @@ final class CopyCommands {
         "pvesm export local:100/vm-100-disk-0.raw raw+size - | ssh other pvesm import …");
   }
 
-  static CommandSpec take(Session session) {
+  static CommandSpec take(CommandSession session) {
     return command(
         "import",
         "Make a disk of what 'pvesm export' wrote.",
@@ -81,7 +81,7 @@ final class CopyCommands {
     return typed.substring(0, typed.indexOf('+'));
   }
 
-  private static int export(Session session, String volume, String typed, String name)
+  private static int export(CommandSession session, String volume, String typed, String name)
       throws IOException {
     String format = format(typed);
     Object row = session.calls().call(Verb.GET, VolumeCommands.url(session, volume), Map.of());
@@ -107,7 +107,7 @@ final class CopyCommands {
   }
 
   /** On shared LVM a volume has a device, and a current one, only while it is active. */
-  private static void whileActive(Session session, String volume, Access access)
+  private static void whileActive(CommandSession session, String volume, Access access)
       throws IOException {
     String path = VolumeCommands.path(session, volume);
     if (!path.startsWith("/")) {
@@ -125,7 +125,7 @@ final class CopyCommands {
     }
   }
 
-  private static void write(Session session, Path path, String name) throws IOException {
+  private static void write(CommandSession session, Path path, String name) throws IOException {
     try (FileChannel from = FileChannel.open(path, StandardOpenOption.READ);
         OutputStream to =
             name.equals(STDIO)
@@ -157,7 +157,7 @@ final class CopyCommands {
     }
   }
 
-  private static int take(Session session, String volume, String typed, String name)
+  private static int take(CommandSession session, String volume, String typed, String name)
       throws IOException, InterruptedException {
     String format = format(typed);
     String file = volume.replaceFirst("^[^:]*:", "").replaceFirst("^.*/", "");

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
@@ -29,7 +29,7 @@ final class PruneCommand {
 
   private PruneCommand() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "prune-backups",
@@ -56,7 +56,7 @@ final class PruneCommand {
         .build();
   }
 
-  private static int run(Session session, ParseResult parsed) throws InterruptedException {
+  private static int run(CommandSession session, ParseResult parsed) throws InterruptedException {
     Map<String, String> parameters = new LinkedHashMap<>();
     List<String> keep = new ArrayList<>();
     for (String name : KEEP) {

@@ -2,7 +2,7 @@ package org.quorate.cli.pvesm;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.KeyFile;
@@ -15,7 +15,7 @@ public final class Pvesm implements Program {
   private static final String CONTENT = STORAGES + "/{storage}/content";
 
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec pvesm =
         Commands.group(
             "pvesm",
@@ -69,7 +69,7 @@ public final class Pvesm implements Program {
    * @param ending of the older names right below {@code pvesm}, {@code nfsscan}
    */
   private static void scan(
-      CommandSpec group, String ending, Session session, List<String> arguments) {
+      CommandSpec group, String ending, CommandSession session, List<String> arguments) {
     Commands.add(
         group,
         session,

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import picocli.CommandLine.ParseResult;
@@ -15,7 +15,7 @@ final class StorageText {
 
   private StorageText() {}
 
-  static int status(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     String row = "%-20s %-10s %-10s %15s %15s %15s %8s%n";
     session
         .out()
@@ -54,7 +54,7 @@ final class StorageText {
     return 0;
   }
 
-  static int list(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     List<Map<?, ?>> rows = Rows.by("volid", answer);
     int width = rows.stream().mapToInt(row -> Rows.text(row, "volid").length()).max().orElse(0);
     String form = "%-" + Math.max(width, "Volid".length()) + "s %-7s %-8s %14s %s%n";
@@ -73,13 +73,13 @@ final class StorageText {
     return 0;
   }
 
-  static int allocated(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int allocated(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     session.out().println("successfully created '" + answer + "'");
     return 0;
   }
 
   /** The answer says what was asked for. */
-  static int quiet(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int quiet(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     return 0;
   }
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.OutputFormat;
@@ -42,7 +42,7 @@ final class VerifyCommand {
 
   private VerifyCommand() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "verify-backup",
@@ -56,7 +56,7 @@ final class VerifyCommand {
     return spec;
   }
 
-  private static int run(Session session, ParseResult parsed) throws Exception {
+  private static int run(CommandSession session, ParseResult parsed) throws Exception {
     String archive = parsed.matchedPositionalValue(0, "");
     Optional<OutputFormat> format = Options.format(parsed);
     Map<String, Object> answer = new LinkedHashMap<>(Map.of("archive", archive));
@@ -83,7 +83,7 @@ final class VerifyCommand {
     return result.exitCode;
   }
 
-  private static Upid start(Session session, String archive) {
+  private static Upid start(CommandSession session, String archive) {
     String path = "/nodes/" + session.node();
     Map<String, String> parameters;
     if (archive.matches("[^/:]+:.*")) {

@@ -2,7 +2,7 @@ package org.quorate.cli.pvesm;
 
 import java.util.Map;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class VolumeCommands {
   private VolumeCommands() {}
 
-  static CommandSpec free(Session session) {
+  static CommandSpec free(CommandSession session) {
     CommandSpec spec =
         command(
             "free",
@@ -38,7 +38,7 @@ final class VolumeCommands {
     return spec;
   }
 
-  static CommandSpec path(Session session) {
+  static CommandSpec path(CommandSession session) {
     return command(
         "path",
         "Where a volume lies on this node.",
@@ -57,7 +57,7 @@ final class VolumeCommands {
   }
 
   /** The volume's path in the API. */
-  static String url(Session session, String volume) {
+  static String url(CommandSession session, String volume) {
     int colon = volume.indexOf(':');
     if (colon < 1 || volume.chars().anyMatch(c -> c <= ' ' || c == '?' || c == '%' || c == '#')) {
       throw new InvalidInput(
@@ -71,7 +71,7 @@ final class VolumeCommands {
         + volume;
   }
 
-  static String path(Session session, String volume) {
+  static String path(CommandSession session, String volume) {
     Object row = session.calls().call(Verb.GET, url(session, volume), Map.of());
     return row instanceof Map<?, ?> map ? String.valueOf(map.get("path")) : "";
   }

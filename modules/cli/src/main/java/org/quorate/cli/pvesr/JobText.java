@@ -6,7 +6,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
 import org.quorate.model.replication.ReplicationJob;
 import picocli.CommandLine.ParseResult;
@@ -18,7 +18,7 @@ final class JobText {
 
   private JobText() {}
 
-  static int list(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     String row = "%-20s %-32s %-10s %-10s %s%n";
     session.out().printf(row, "JobID", "Target", "Schedule", "Rate", "Enabled");
     for (Map<?, ?> job : Rows.by("id", answer)) {
@@ -35,7 +35,7 @@ final class JobText {
     return 0;
   }
 
-  static int status(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     String row = "%-10s %-10s %-20s %20s %20s %10s %10s %s%n";
     session
         .out()
@@ -68,7 +68,7 @@ final class JobText {
     return 0;
   }
 
-  static int read(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int read(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> job) {
       job.forEach((key, value) -> session.out().println(key + ": " + value));
     }

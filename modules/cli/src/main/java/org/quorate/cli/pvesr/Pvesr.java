@@ -2,7 +2,7 @@ package org.quorate.cli.pvesr;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
@@ -15,7 +15,7 @@ public final class Pvesr implements Program {
   private static final String HERE = "/nodes/{node}/replication";
 
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec pvesr =
         Commands.group(
             "pvesr",

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.OutputFormat;
@@ -22,7 +22,7 @@ public final class Pveum implements Program {
   private static final String POOLS = "/pools";
 
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec program =
         Commands.group(
             "pveum",
@@ -60,7 +60,7 @@ public final class Pveum implements Program {
     return program;
   }
 
-  private static CommandSpec groups(Session session, List<String> arguments) {
+  private static CommandSpec groups(CommandSession session, List<String> arguments) {
     CommandSpec group = Commands.group("group", "Users who are given something together.");
     Commands.add(group, session, arguments, groupChanges("add", "modify", "delete"));
     Commands.add(
@@ -79,7 +79,7 @@ public final class Pveum implements Program {
     };
   }
 
-  private static CommandSpec roles(Session session, List<String> arguments) {
+  private static CommandSpec roles(CommandSession session, List<String> arguments) {
     CommandSpec role = Commands.group("role", "Privileges that are given together.");
     Commands.add(role, session, arguments, roleChanges("add", "modify", "delete"));
     Commands.add(
@@ -98,7 +98,7 @@ public final class Pveum implements Program {
     };
   }
 
-  private static CommandSpec pools(Session session, List<String> arguments) {
+  private static CommandSpec pools(CommandSession session, List<String> arguments) {
     CommandSpec pool =
         Commands.group(
             "pool",
@@ -116,7 +116,7 @@ public final class Pveum implements Program {
     return pool;
   }
 
-  private static CommandSpec permissions(Session session, List<String> arguments) {
+  private static CommandSpec permissions(CommandSession session, List<String> arguments) {
     CommandSpec acl =
         Commands.group(
             "acl",
@@ -143,7 +143,7 @@ public final class Pveum implements Program {
   }
 
   /** Prints the ticket alone, which scripts send as the cookie PVEAuthCookie. */
-  private static int ticket(Session session, String path, Map<String, String> given)
+  private static int ticket(CommandSession session, String path, Map<String, String> given)
       throws Exception {
     Map<String, String> parameters = new LinkedHashMap<>(given);
     if (!given.containsKey("password")) {
@@ -159,7 +159,7 @@ public final class Pveum implements Program {
   }
 
   /** A password that was typed into the command line would stand in the shell's history. */
-  private static int changePassword(Session session, String path, Map<String, String> given)
+  private static int changePassword(CommandSession session, String path, Map<String, String> given)
       throws Exception {
     Map<String, String> parameters = new LinkedHashMap<>(given);
     if (!given.containsKey("password")) {

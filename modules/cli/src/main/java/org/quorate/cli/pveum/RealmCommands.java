@@ -2,7 +2,7 @@ package org.quorate.cli.pveum;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.OutputFormat;
@@ -15,7 +15,7 @@ final class RealmCommands {
 
   private RealmCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec realm =
         Commands.group(
             "realm",

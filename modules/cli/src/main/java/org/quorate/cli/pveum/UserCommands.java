@@ -3,7 +3,7 @@ package org.quorate.cli.pveum;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.DataText;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
@@ -21,7 +21,7 @@ final class UserCommands {
 
   private UserCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec user =
         Commands.group(
             "user",
@@ -44,7 +44,7 @@ final class UserCommands {
     return user;
   }
 
-  private static CommandSpec factors(Session session, List<String> arguments) {
+  private static CommandSpec factors(CommandSession session, List<String> arguments) {
     CommandSpec tfa =
         Commands.group(
             "tfa",
@@ -72,7 +72,7 @@ final class UserCommands {
     };
   }
 
-  private static CommandSpec tokens(Session session, List<String> arguments) {
+  private static CommandSpec tokens(CommandSession session, List<String> arguments) {
     CommandSpec token =
         Commands.group(
             "token",

@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
 import org.quorate.model.config.Flag;
@@ -23,7 +23,7 @@ public final class Pveversion implements Program {
   private static final Path KERNEL = Path.of("/proc/sys/kernel/osrelease");
 
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     return spec(session.out());
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
@@ -24,7 +24,7 @@ final class AgentCommands {
 
   private AgentCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec guest =
         Commands.group(
             "guest",
@@ -59,12 +59,12 @@ final class AgentCommands {
     return guest;
   }
 
-  private static int json(Session session, @Nullable Object answer, ParseResult parsed)
+  private static int json(CommandSession session, @Nullable Object answer, ParseResult parsed)
       throws Exception {
     return OutputFormat.JSON_PRETTY.renderer().show(session, answer, parsed);
   }
 
-  private static CommandSpec exec(Session session) {
+  private static CommandSpec exec(CommandSession session) {
     CommandSpec exec =
         Commands.command(
             "exec",
@@ -93,7 +93,7 @@ final class AgentCommands {
     return exec;
   }
 
-  private static int run(Session session, ParseResult parsed) throws Exception {
+  private static int run(CommandSession session, ParseResult parsed) throws Exception {
     String agent =
         AGENT
             .replace("{node}", session.node().value())

@@ -2,7 +2,7 @@ package org.quorate.cli.qm;
 
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.OutputFormat;
 import picocli.CommandLine.ParseResult;
 
@@ -11,7 +11,8 @@ final class AgentText {
   private AgentText() {}
 
   /** As JSON, which scripts read; nothing for an answer without content. */
-  static int result(Session session, @Nullable Object answer, ParseResult parsed) throws Exception {
+  static int result(CommandSession session, @Nullable Object answer, ParseResult parsed)
+      throws Exception {
     Object result = answer instanceof Map<?, ?> told ? told.get("result") : answer;
     return result == null || result instanceof Map<?, ?> map && map.isEmpty()
         ? 0

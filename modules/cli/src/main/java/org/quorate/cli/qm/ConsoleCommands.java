@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.model.local.LocalSocket;
@@ -27,7 +27,7 @@ final class ConsoleCommands {
 
   private ConsoleCommands() {}
 
-  static void add(CommandSpec qm, Session session) {
+  static void add(CommandSpec qm, CommandSession session) {
     CommandSpec terminal =
         command(
             "terminal",
@@ -64,13 +64,13 @@ final class ConsoleCommands {
     return command;
   }
 
-  private static Map<?, ?> sockets(Session session, ParseResult parsed) throws Exception {
+  private static Map<?, ?> sockets(CommandSession session, ParseResult parsed) throws Exception {
     String vmid = parsed.matchedPositionalValue(0, "");
     String path = "/nodes/" + session.node() + "/qemu/" + vmid + "/quorate/sockets";
     return session.calls().call(Verb.GET, path, Map.of()) instanceof Map<?, ?> all ? all : Map.of();
   }
 
-  private static int terminal(Session session, ParseResult parsed) throws Exception {
+  private static int terminal(CommandSession session, ParseResult parsed) throws Exception {
     Map<?, ?> sockets = sockets(session, parsed);
     String port =
         parsed.matchedOptionValue(
@@ -103,7 +103,7 @@ final class ConsoleCommands {
    *
    * @param leave the key that ends it; below 0 for none
    */
-  private static int join(Session session, Path socket, InputStream typed, int leave)
+  private static int join(CommandSession session, Path socket, InputStream typed, int leave)
       throws IOException {
     Thread typing = Thread.currentThread();
     try (SocketChannel guest = LocalSocket.connect(socket, LIMIT)) {
@@ -131,7 +131,7 @@ final class ConsoleCommands {
     return 0;
   }
 
-  private static void show(Session session, SocketChannel guest, Thread typing) {
+  private static void show(CommandSession session, SocketChannel guest, Thread typing) {
     ByteBuffer buffer = ByteBuffer.allocate(PIECE_BYTES);
     try {
       while (guest.read(buffer.clear()) >= 0) {

@@ -2,7 +2,7 @@ package org.quorate.cli.qm;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,7 +13,7 @@ final class DiskCommands {
 
   private DiskCommands() {}
 
-  static void add(CommandSpec qm, Session session, List<String> arguments) {
+  static void add(CommandSpec qm, CommandSession session, List<String> arguments) {
     CommandSpec disk = Commands.group("disk", "Disks of a VM.", "qm disk resize 100 scsi0 +10G");
     Commands.add(
         disk,
@@ -42,7 +42,7 @@ final class DiskCommands {
   }
 
   /** The path as the daemon finds it. */
-  private static String whole(Session session, String file) {
+  private static String whole(CommandSession session, String file) {
     return session.cwd().resolve(file).normalize().toString();
   }
 

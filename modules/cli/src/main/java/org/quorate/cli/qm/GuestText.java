@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.model.config.Flag;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,7 +23,7 @@ final class GuestText {
 
   private GuestText() {}
 
-  static int list(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     // Written at once: each piece that is printed goes to the caller by itself.
     StringBuilder lines = new StringBuilder();
     row(lines, "VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID", "");
@@ -52,7 +52,7 @@ final class GuestText {
         String.format(Locale.ROOT, "%10s %-20s %-10s %-10s %12s %-10s%s%n", (Object[]) cells));
   }
 
-  static int config(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int config(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> config) {
       Map<String, String> sorted = new TreeMap<>();
       config.forEach((key, value) -> sorted.put(text(key), text(value)));
@@ -65,7 +65,7 @@ final class GuestText {
   }
 
   /** A line for each value in force, to come, and to go: {@code cur}, {@code new}, {@code del}. */
-  static int pending(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int pending(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> rows) {
       for (Object one : rows) {
         Map<?, ?> row = (Map<?, ?>) one;
@@ -80,7 +80,8 @@ final class GuestText {
     return 0;
   }
 
-  private static void value(Session session, String word, String key, @Nullable Object value) {
+  private static void value(
+      CommandSession session, String word, String key, @Nullable Object value) {
     if (value != null) {
       session.out().println(word + " " + key + ": " + text(value).replace("\n", "%0A"));
     }
@@ -103,7 +104,7 @@ final class GuestText {
     }
   }
 
-  static int status(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> status) {
       if (Flag.parse(parsed.matchedOptionValue(VERBOSE, "0")).orElse(false)) {
         values(session, "", status);
@@ -124,7 +125,7 @@ final class GuestText {
   }
 
   /** A value a line, by name; what a value consists of stands below it. */
-  private static void values(Session session, String indent, Map<?, ?> values) {
+  private static void values(CommandSession session, String indent, Map<?, ?> values) {
     SortedMap<String, Object> sorted = new TreeMap<>();
     values.forEach((key, value) -> sorted.put(text(key), value == null ? "" : value));
     sorted.forEach(

@@ -2,7 +2,7 @@ package org.quorate.cli.qm;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.KeyFile;
@@ -15,7 +15,7 @@ public final class Qm implements Program {
   private static final String GUEST = GUESTS + "/{vmid}";
 
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec qm =
         Commands.group(
             "qm",
@@ -67,7 +67,7 @@ public final class Qm implements Program {
         ApiCommand.of("showcmd", Verb.GET, GUEST + "/quorate/command")
             .arguments("vmid")
             .fixed("missing", "1")
-            .show(CommandWords::show)
+            .show(ShellQuoting::show)
             .example("qm showcmd 100 --pretty"),
         ApiCommand.of("cleanup", Verb.POST, GUEST + "/quorate/cleanup")
             .arguments("vmid", "clean-shutdown", "guest-requested"),
@@ -84,7 +84,7 @@ public final class Qm implements Program {
             .example("qm sendkey 100 ctrl-alt-delete"),
         ApiCommand.of("monitor", Verb.POST, GUEST + "/monitor")
             .arguments("vmid", "command")
-            .show(CommandWords::text)
+            .show(ShellQuoting::text)
             .example("qm monitor 100 'info status'")
             .example("qm monitor 100"),
         ApiCommand.of("agent", Verb.POST, GUEST + "/agent")
@@ -101,8 +101,8 @@ public final class Qm implements Program {
         ApiCommand.of("destroy", Verb.DELETE, GUEST)
             .arguments("vmid")
             .example("qm destroy 100 --purge"));
-    CommandWords.offerPretty(qm);
-    MonitorLines.offer(qm, session, arguments);
+    ShellQuoting.offerPretty(qm);
+    InteractiveMonitor.offer(qm, session, arguments);
     GuestText.offerVerbose(qm);
     if (!arguments.isEmpty() && qm.subcommands().containsKey(arguments.getFirst())) {
       return qm;
@@ -118,7 +118,7 @@ public final class Qm implements Program {
         arguments,
         ApiCommand.of("dump", Verb.GET, GUEST + "/cloudinit/dump")
             .arguments("vmid", "type")
-            .show(CommandWords::text)
+            .show(ShellQuoting::text)
             .example("qm cloudinit dump 100 user"),
         ApiCommand.of("pending", Verb.GET, GUEST + "/cloudinit")
             .arguments("vmid")

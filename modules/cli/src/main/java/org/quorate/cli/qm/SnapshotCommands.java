@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,7 +23,7 @@ final class SnapshotCommands {
 
   private SnapshotCommands() {}
 
-  static void add(CommandSpec qm, Session session, List<String> arguments) {
+  static void add(CommandSpec qm, CommandSession session, List<String> arguments) {
     Commands.add(
         qm,
         session,
@@ -44,7 +44,7 @@ final class SnapshotCommands {
   }
 
   /** Each snapshot below the one it came after. */
-  private static int tree(Session session, @Nullable Object answer, ParseResult parsed) {
+  private static int tree(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> rows) {
       Set<String> names = new HashSet<>();
       rows.forEach(row -> names.add(text((Map<?, ?>) row, "name")));
@@ -59,7 +59,7 @@ final class SnapshotCommands {
   }
 
   private static void branch(
-      Session session, List<?> rows, Map<?, ?> row, String indent, Set<String> shown) {
+      CommandSession session, List<?> rows, Map<?, ?> row, String indent, Set<String> shown) {
     String name = text(row, "name");
     if (!shown.add(name)) {
       return; // a file written by hand may go round in a circle

@@ -2,7 +2,7 @@ package org.quorate.cli.qm;
 
 import java.util.Map;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,7 +15,7 @@ final class WaitCommand {
 
   private WaitCommand() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec wait =
         Commands.command(
             "wait",
@@ -33,7 +33,7 @@ final class WaitCommand {
     return wait;
   }
 
-  private static int run(Session session, ParseResult parsed) throws Exception {
+  private static int run(CommandSession session, ParseResult parsed) throws Exception {
     String vmid = parsed.matchedPositionalValue(0, "");
     String path = "/nodes/" + session.node() + "/qemu/" + vmid + "/status/current";
     long left = 1000L * parsed.matchedOptionValue("--timeout", Integer.MAX_VALUE / 1000);

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.host.ProductVersion;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.api.schema.Coverage;
 import org.quorate.api.schema.OpenApi;
 import org.quorate.cli.schema.Commands;
@@ -20,7 +20,7 @@ final class ApiCommands {
 
   private ApiCommands() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec group =
         Commands.group(
             "api",
@@ -32,7 +32,7 @@ final class ApiCommands {
     return group;
   }
 
-  private static CommandSpec schema(Session session) {
+  private static CommandSpec schema(CommandSession session) {
     return Commands.command(
         "schema",
         "Prints every method with its parameters and permission as an OpenAPI 3.1 document (JSON).",
@@ -43,7 +43,7 @@ final class ApiCommands {
         "quorate api schema | jq '.paths[\"/cluster/resources\"]'");
   }
 
-  private static CommandSpec coverage(Session session) {
+  private static CommandSpec coverage(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "coverage",

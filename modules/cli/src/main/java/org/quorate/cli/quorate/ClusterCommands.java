@@ -2,7 +2,7 @@ package org.quorate.cli.quorate;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.TaskFollower;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ClusterCommands {
   private ClusterCommands() {}
 
-  static CommandSpec spec(Session session, List<String> arguments) {
+  static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec cluster =
         Commands.group("cluster", "All nodes at once.", "quorate cluster shutdown");
     Commands.add(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.pvecm.ConfigurationText;
 import picocli.CommandLine.ParseResult;
 
@@ -14,7 +14,7 @@ final class ClusterFsText {
 
   private ClusterFsText() {}
 
-  static int status(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> status) {
       line(session, "Node", node(status));
       line(session, "Tree", "version " + status.get("version"));
@@ -46,7 +46,7 @@ final class ClusterFsText {
     return 0;
   }
 
-  private static void space(Session session, Map<?, ?> space) {
+  private static void space(CommandSession session, Map<?, ?> space) {
     line(
         session,
         "Free space",
@@ -64,7 +64,7 @@ final class ClusterFsText {
     }
   }
 
-  private static void line(Session session, String name, String text) {
+  private static void line(CommandSession session, String name, String text) {
     session.out().println(name + " ".repeat(WIDTH - name.length()) + text);
   }
 

@@ -1,7 +1,7 @@
 package org.quorate.cli.quorate;
 
 import java.util.List;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.Programs;
 import org.quorate.cli.schema.BashCompletion;
 import org.quorate.cli.schema.Commands;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class CompletionCommand {
   private CompletionCommand() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "completion",
@@ -53,7 +53,7 @@ final class CompletionCommand {
     return String.join(", ", Programs.names()).replaceFirst(", (?=[^,]*$)", " or ");
   }
 
-  private static String script(Session session, String name) {
+  private static String script(CommandSession session, String name) {
     Program program = named(name);
     return program
         .completion()

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import picocli.CommandLine.ParseResult;
 
 /** The best CPU type that all nodes have, in sentences. */
 final class CpuBaselineText {
   private CpuBaselineText() {}
 
-  static int show(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int show(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> baseline) {
       session.out().println(baseline.get("type"));
       if (baseline.get("lacking") instanceof Map<?, ?> lacking) {

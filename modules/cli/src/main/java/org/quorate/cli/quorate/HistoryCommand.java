@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.OutputFormat;
@@ -24,7 +24,7 @@ final class HistoryCommand {
 
   private HistoryCommand() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "history",
@@ -65,7 +65,7 @@ final class HistoryCommand {
         .build();
   }
 
-  private static int run(Session session, ParseResult parsed) throws Exception {
+  private static int run(CommandSession session, ParseResult parsed) throws Exception {
     String path = typed(session, parsed.matchedPositionalValue(0, ""));
     String method = "/nodes/" + session.node() + "/quorate/history";
     if (parsed.hasMatchedOption(RESTORE)) {
@@ -84,7 +84,7 @@ final class HistoryCommand {
       asked.put("diff", "1");
     }
     Object answer = session.calls().call(Verb.GET, method, asked);
-    List<Map<String, Object>> rows = Authorship.completed(session, path, answer);
+    List<Map<String, Object>> rows = ChangeAuthors.completed(session, path, answer);
     Optional<OutputFormat> format = Options.format(parsed);
     if (format.isPresent()) {
       return format.get().renderer().show(session, rows, parsed);
@@ -94,7 +94,7 @@ final class HistoryCommand {
   }
 
   /** Below /etc/pve a relative path is meant from where one stands. */
-  private static String typed(Session session, String path) {
+  private static String typed(CommandSession session, String path) {
     boolean inside = session.cwd().startsWith(MOUNT) && !path.startsWith("/");
     return inside ? session.cwd().resolve(path).normalize().toString() : path;
   }

@@ -1,7 +1,7 @@
 package org.quorate.cli.quorate;
 
-import static org.quorate.cli.quorate.Authorship.number;
-import static org.quorate.cli.quorate.Authorship.text;
+import static org.quorate.cli.quorate.ChangeAuthors.number;
+import static org.quorate.cli.quorate.ChangeAuthors.text;
 
 import java.time.Instant;
 import java.time.ZoneId;

@@ -2,7 +2,7 @@ package org.quorate.cli.quorate;
 
 import java.util.List;
 import java.util.Locale;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
 import picocli.CommandLine;
@@ -15,7 +15,7 @@ final class ManualCommand {
 
   private ManualCommand() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "manual",

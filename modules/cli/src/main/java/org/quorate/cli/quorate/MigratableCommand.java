@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,7 +21,7 @@ final class MigratableCommand {
 
   private MigratableCommand() {}
 
-  static CommandSpec spec(Session session) {
+  static CommandSpec spec(CommandSession session) {
     CommandSpec command =
         Commands.command(
             "migratable",
@@ -58,7 +58,7 @@ final class MigratableCommand {
     }
   }
 
-  private static int run(Session session, ParseResult parsed) throws Exception {
+  private static int run(CommandSession session, ParseResult parsed) throws Exception {
     String only = parsed.matchedPositionalValue(0, "");
     List<Row> rows = new ArrayList<>();
     Object all = session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm"));
@@ -99,7 +99,7 @@ final class MigratableCommand {
   }
 
   /** How long it would take, for a VM that runs. */
-  private static void forecast(Session session, Row row) {
+  private static void forecast(CommandSession session, Row row) {
     String path = "/nodes/" + row.node() + "/qemu/" + row.vmid() + "/quorate/migration-forecast";
     if (session.calls().call(Verb.GET, path, Map.of()) instanceof Map<?, ?> told
         && told.get("dirtied") instanceof Number dirtied
@@ -124,7 +124,7 @@ final class MigratableCommand {
     }
   }
 
-  private static void show(Session session, List<Row> rows) {
+  private static void show(CommandSession session, List<Row> rows) {
     TreeSet<String> nodes = new TreeSet<>();
     for (Row row : rows) {
       nodes.add(row.node());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
 import picocli.CommandLine.ParseResult;
 
@@ -22,7 +22,7 @@ final class OperationsText {
 
   private OperationsText() {}
 
-  static int show(Session session, @Nullable Object answer, ParseResult parsed) {
+  static int show(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> lists) {
       lines(lists, ZoneId.systemDefault()).forEach(session.out()::println);
     }

@@ -2,7 +2,7 @@ package org.quorate.cli.quorate;
 
 import java.util.List;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.fence.FenceCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** {@code quorate}: the history of configuration files, and how the file system stands. */
 public final class Quorate implements Program {
   @Override
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec program =
         Commands.group(
             "quorate",

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -23,7 +23,7 @@ public final class ApiCommand {
 
   /** Shows an answer; the exit code. */
   public interface Renderer {
-    int show(Session session, @Nullable Object answer, ParseResult parsed) throws Exception;
+    int show(CommandSession session, @Nullable Object answer, ParseResult parsed) throws Exception;
   }
 
   /** Does the call itself, when it needs more than what was typed. */
@@ -37,7 +37,7 @@ public final class ApiCommand {
 
   /** Makes of what was typed what the API takes. */
   public interface Converter {
-    String convert(Session session, String typed) throws Exception;
+    String convert(CommandSession session, String typed) throws Exception;
   }
 
   private final String name;
@@ -143,7 +143,7 @@ public final class ApiCommand {
   }
 
   /** The picocli command, for one session. */
-  public CommandSpec spec(Session session, List<String> arguments) {
+  public CommandSpec spec(CommandSession session, List<String> arguments) {
     Method method = method(session);
     Parameters parameters =
         method == null || !optionsOffered ? Parameters.none() : method.parameters();
@@ -183,7 +183,7 @@ public final class ApiCommand {
         && (offered.isEmpty() || offered.contains(parameter));
   }
 
-  private int run(Session session, ParseResult parsed) throws Exception {
+  private int run(CommandSession session, ParseResult parsed) throws Exception {
     Map<String, String> given = new LinkedHashMap<>(fixed);
     for (var option : parsed.matchedOptions()) {
       String parameter = Options.parameterName(option);
@@ -229,7 +229,7 @@ public final class ApiCommand {
     return method == null ? "" : method.description();
   }
 
-  private @Nullable Method method(Session session) {
+  private @Nullable Method method(CommandSession session) {
     return session.methods().stream()
         .filter(method -> method.verb() == verb && method.path().equals(path))
         .findFirst()

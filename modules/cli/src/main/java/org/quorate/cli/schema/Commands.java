@@ -3,7 +3,7 @@ package org.quorate.cli.schema;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -66,7 +66,7 @@ public final class Commands {
    * @param arguments what was typed after the program's name
    */
   public static void add(
-      CommandSpec group, Session session, List<String> arguments, ApiCommand... commands) {
+      CommandSpec group, CommandSession session, List<String> arguments, ApiCommand... commands) {
     String typed = arguments.isEmpty() ? "" : arguments.getFirst();
     boolean here = Arrays.stream(commands).anyMatch(command -> command.name().equals(typed));
     for (ApiCommand command : commands) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
@@ -17,7 +17,7 @@ public final class KeyFile {
   private KeyFile() {}
 
   /** The text of the file, or of the standard input for {@code -}. */
-  public static String read(Session session, String typed) throws IOException {
+  public static String read(CommandSession session, String typed) throws IOException {
     if (typed.matches("-|/dev/stdin")) {
       return text(session.in(), "the standard input");
     }

@@ -3,7 +3,7 @@ package org.quorate.cli.schema;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.DataText;
 import org.quorate.cli.output.TextStyle;
 import org.quorate.cli.output.YamlText;
@@ -56,7 +56,7 @@ public enum OutputFormat {
     };
   }
 
-  private String text(Session session, @Nullable Object answer, TextStyle style) {
+  private String text(CommandSession session, @Nullable Object answer, TextStyle style) {
     return switch (this) {
       case TEXT -> DataText.of(answer, session.tty() ? session.columns() : NO_WIDTH, style);
       case YAML -> YamlText.of(answer);

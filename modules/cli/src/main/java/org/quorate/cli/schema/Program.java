@@ -2,7 +2,7 @@ package org.quorate.cli.schema;
 
 import java.util.List;
 import java.util.Optional;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** One program: what it understands is built for each call, for the terminal and table at hand. */
@@ -11,7 +11,7 @@ public interface Program {
    * @param arguments what will be parsed: families of options ({@code --net0} … {@code --net31})
    *     are declared as far as they occur in it
    */
-  CommandSpec spec(Session session, List<String> arguments);
+  CommandSpec spec(CommandSession session, List<String> arguments);
 
   /** Its completion for bash, where the words are not known before they are typed. */
   default Optional<String> completion() {

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
-import org.quorate.api.local.Session;
+import org.quorate.api.local.CommandSession;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Upid;
 
@@ -28,7 +28,8 @@ public final class TaskFollower {
   private TaskFollower() {}
 
   /** Follows the task when the answer is one; shows any other text as it is. */
-  public static int show(Session session, @Nullable Object answer) throws InterruptedException {
+  public static int show(CommandSession session, @Nullable Object answer)
+      throws InterruptedException {
     if (!(answer instanceof String text)) {
       return 0;
     }
@@ -43,7 +44,7 @@ public final class TaskFollower {
   }
 
   /** Prints a task's log until the task ends, and returns its exit status. */
-  public static String await(Session session, Upid upid, PrintStream log)
+  public static String await(CommandSession session, Upid upid, PrintStream log)
       throws InterruptedException {
     String task = "/nodes/" + upid.node() + "/tasks/" + upid.pathSegment();
     long began = System.nanoTime();
@@ -64,7 +65,7 @@ public final class TaskFollower {
   }
 
   private static int showLines(
-      Session session, PrintStream log, String task, int shown, int waitMs) {
+      CommandSession session, PrintStream log, String task, int shown, int waitMs) {
     Map<String, String> window = new HashMap<>();
     window.put("start", Integer.toString(shown));
     window.put("limit", Integer.toString(LINES_AT_ONCE));

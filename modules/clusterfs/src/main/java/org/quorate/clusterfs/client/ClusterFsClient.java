@@ -128,7 +128,7 @@ public final class ClusterFsClient implements ClusterDaemon {
    * threads.
    */
   public void onBehalf(UserId user, Runnable work) {
-    OnBehalf.run(socket, user, work);
+    ChangeAttribution.run(socket, user, work);
   }
 
   /**
@@ -190,7 +190,7 @@ public final class ClusterFsClient implements ClusterDaemon {
   }
 
   /** What the daemon wrote in the last hour. */
-  public WriteFigures figures() throws IOException {
+  public WriteMetrics figures() throws IOException {
     try {
       return RecordLines.figures(ask(op("stats")));
     } catch (InvalidInput broken) {

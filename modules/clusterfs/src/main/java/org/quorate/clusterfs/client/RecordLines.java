@@ -58,7 +58,7 @@ public final class RecordLines {
         Lines.text(line, "directory"));
   }
 
-  public static ObjectNode write(ObjectNode out, WriteFigures figures) {
+  public static ObjectNode write(ObjectNode out, WriteMetrics figures) {
     return out.put("seconds", figures.seconds())
         .put("transactions", figures.transactions())
         .put("rowBytes", figures.rowBytes())
@@ -67,11 +67,11 @@ public final class RecordLines {
         .put("p99Micros", figures.p99Micros());
   }
 
-  static WriteFigures figures(JsonNode line) {
+  static WriteMetrics figures(JsonNode line) {
     if (!line.path("transactions").isNumber()) {
       throw new InvalidInput("the answer has no 'transactions'");
     }
-    return new WriteFigures(
+    return new WriteMetrics(
         Lines.number(line, "seconds"),
         Lines.number(line, "transactions"),
         Lines.number(line, "rowBytes"),

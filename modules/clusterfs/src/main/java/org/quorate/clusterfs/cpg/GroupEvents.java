@@ -28,7 +28,7 @@ public interface GroupEvents {
   /**
    * How Corosync counts now; told after every {@link #quorum}, and when it changes.
    *
-   * @param asked the last question before they were read; see {@link CorosyncTies#readVotes}
+   * @param asked the last question before they were read; see {@link CorosyncConnections#readVotes}
    */
   void votes(Votes votes, long asked);
 

@@ -7,7 +7,7 @@ import org.quorate.clusterfs.ClusterNode;
 import org.quorate.clusterfs.Identity;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.cmap.Cmap;
-import org.quorate.corosync.connection.KeptConnection;
+import org.quorate.corosync.connection.PersistentConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +45,7 @@ final class NodeListReader implements AutoCloseable {
   }
 
   private void run() {
-    try (KeptConnection<Cmap> corosync = new KeptConnection<>(Cmap::connect)) {
+    try (PersistentConnection<Cmap> corosync = new PersistentConnection<>(Cmap::connect)) {
       while (true) {
         boolean asked = wanted.tryAcquire(PERIOD_SECONDS, TimeUnit.SECONDS);
         wanted.drainPermits();
@@ -60,7 +60,7 @@ final class NodeListReader implements AutoCloseable {
    * @param whole also when its version is the one told last, which an administrator may forget to
    *     raise
    */
-  private void read(KeptConnection<Cmap> corosync, boolean whole) {
+  private void read(PersistentConnection<Cmap> corosync, boolean whole) {
     try {
       if (!whole && corosync.ask(Cmap::configVersion) == told.configVersion()) {
         return;

@@ -11,7 +11,7 @@ import org.quorate.clusterfs.Votes;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.cmap.Cmap;
 import org.quorate.corosync.cmap.CmapNode;
-import org.quorate.corosync.connection.KeptConnection;
+import org.quorate.corosync.connection.PersistentConnection;
 import org.quorate.corosync.quorum.VoteInfo;
 import org.quorate.corosync.quorum.VoteQuorum;
 import org.slf4j.Logger;
@@ -37,11 +37,13 @@ final class VotesReader implements AutoCloseable {
   private record Configured(List<CmapNode> nodes, boolean device, Optional<Long> deviceVotes) {}
 
   private final GroupEvents events;
-  private final QuorumNews news;
+  private final QuorumNotifier news;
   private final int self;
   private final Semaphore wanted = new Semaphore(0);
-  private final KeptConnection<Cmap> configuration = new KeptConnection<>(Cmap::connect);
-  private final KeptConnection<VoteQuorum> quorum = new KeptConnection<>(VoteQuorum::connect);
+  private final PersistentConnection<Cmap> configuration =
+      new PersistentConnection<>(Cmap::connect);
+  private final PersistentConnection<VoteQuorum> quorum =
+      new PersistentConnection<>(VoteQuorum::connect);
   private final Thread thread;
   private volatile long asked;
   private Optional<Votes> told = Optional.empty();
@@ -59,7 +61,7 @@ final class VotesReader implements AutoCloseable {
    * @param news votes that are read while Corosync counts anew are not told
    * @param self this node's id
    */
-  VotesReader(GroupEvents events, QuorumNews news, int self) {
+  VotesReader(GroupEvents events, QuorumNotifier news, int self) {
     this.events = events;
     this.news = news;
     this.self = self;

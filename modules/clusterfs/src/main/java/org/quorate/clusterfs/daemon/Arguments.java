@@ -33,9 +33,9 @@ sealed interface Arguments {
   /**
    * Reads it.
    *
-   * @throws CannotStart for an unknown option
+   * @throws StartupFailure for an unknown option
    */
-  static Arguments parse(List<String> words) throws CannotStart {
+  static Arguments parse(List<String> words) throws StartupFailure {
     boolean local = false;
     for (String word : words) {
       switch (word) {
@@ -48,7 +48,7 @@ sealed interface Arguments {
         case "-l", "--local" -> local = true;
         case "-f", "--foreground" -> {}
         default ->
-            throw new CannotStart(
+            throw new StartupFailure(
                 "there is no option '" + Quoted.of(word) + "': --help shows those there are");
       }
     }

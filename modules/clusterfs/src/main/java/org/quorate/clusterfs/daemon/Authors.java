@@ -8,14 +8,14 @@ import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.fuse.Requester;
 import org.quorate.clusterfs.history.Caller;
 import org.quorate.clusterfs.history.proc.Processes;
-import org.quorate.clusterfs.socket.Announcements;
+import org.quorate.clusterfs.socket.ThreadAuthors;
 import org.quorate.model.UserId;
 
 /**
  * Remembers who on this node last asked to change a path: the process, or the user it says it works
  * for. Messages between nodes have no place for it, so each node knows it of its own changes only.
  */
-final class Authors implements Announcements {
+final class Authors implements ThreadAuthors {
   /** Far more than changes are under way at once. */
   private static final int PATHS_MAX = 4096;
 

@@ -2,7 +2,7 @@ package org.quorate.clusterfs.daemon;
 
 import java.util.List;
 import org.quorate.clusterfs.Group;
-import org.quorate.clusterfs.cpg.CorosyncTies;
+import org.quorate.clusterfs.cpg.CorosyncConnections;
 
 /** The engine's way to the other nodes; no method waits. */
 interface Cluster {
@@ -18,7 +18,7 @@ interface Cluster {
   /** See {@link org.quorate.clusterfs.Command.ReadVotes}. */
   void readVotes(long asked);
 
-  static Cluster of(CorosyncTies ties) {
+  static Cluster of(CorosyncConnections ties) {
     return new Cluster() {
       @Override
       public void join(Group group, long connection) {

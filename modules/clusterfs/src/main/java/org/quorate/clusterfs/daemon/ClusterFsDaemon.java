@@ -43,7 +43,7 @@ public final class ClusterFsDaemon {
         case Arguments.Serve serve ->
             mount = daemon.start(ClusterFsSettings.from(System.getProperties()), serve.local());
       }
-    } catch (CannotStart | IOException failed) {
+    } catch (StartupFailure | IOException failed) {
       daemon.close();
       throw exit(String.valueOf(failed.getMessage()));
     }
@@ -62,10 +62,10 @@ public final class ClusterFsDaemon {
     return new IllegalStateException(sentence);
   }
 
-  /** The one place where everything is put together; {@link Serving} has the inner half. */
+  /** The one place where everything is put together; {@link ActiveDatabase} has the inner half. */
   private FuseMount start(ClusterFsSettings settings, boolean local)
-      throws CannotStart, IOException {
-    opened(OnlyInstance.claim(settings.lockFile()));
+      throws StartupFailure, IOException {
+    opened(InstanceLock.claim(settings.lockFile()));
     FuseMount.requireFree(settings.mountPoint());
     Optional<byte[]> corosyncConf = NodeIdentity.corosyncConf(settings.corosyncConf());
     Identity identity = NodeIdentity.find(settings, local ? Optional.empty() : corosyncConf);
@@ -76,7 +76,7 @@ public final class ClusterFsDaemon {
             FuseMount.mount(
                 settings.mountPoint(), node.tree(), node.tree()::usage, ReaderGroup.number()));
     node.start(mount);
-    opened(Footprint.start());
+    opened(HeapTrimmer.start());
     if (local) {
       LocalMode.announce(node::warnCluster, settings);
     }

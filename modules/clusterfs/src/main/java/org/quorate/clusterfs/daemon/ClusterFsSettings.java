@@ -41,7 +41,7 @@ record ClusterFsSettings(
     boolean reserve) {
   static final String PREFIX = "quorate.clusterfs.";
 
-  static ClusterFsSettings from(Properties properties) throws CannotStart {
+  static ClusterFsSettings from(Properties properties) throws StartupFailure {
     Path database = path(properties, "database", "/var/lib/pve-cluster/config.db");
     return new ClusterFsSettings(
         path(properties, "mount", "/etc/pve"),
@@ -56,23 +56,23 @@ record ClusterFsSettings(
         switchedOn(properties, "reserve"));
   }
 
-  private static SqliteStore.Durability durability(String word) throws CannotStart {
+  private static SqliteStore.Durability durability(String word) throws StartupFailure {
     return switch (word) {
       case "full" -> SqliteStore.Durability.FULL;
       case "normal" -> SqliteStore.Durability.NORMAL;
       default ->
-          throw new CannotStart(
+          throw new StartupFailure(
               PREFIX + "durability is '" + Quoted.of(word) + "': it must be full or normal");
     };
   }
 
-  private static boolean switchedOn(Properties properties, String key) throws CannotStart {
+  private static boolean switchedOn(Properties properties, String key) throws StartupFailure {
     String word = properties.getProperty(PREFIX + key, "on");
     return switch (word) {
       case "on" -> true;
       case "off" -> false;
       default ->
-          throw new CannotStart(
+          throw new StartupFailure(
               PREFIX + key + " is '" + Quoted.of(word) + "': it must be on or off");
     };
   }

@@ -22,7 +22,7 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
   private static final String UNPACK_PROPERTY = "org.sqlite.tmpdir"; // of sqlite-jdbc
 
   static Database open(ClusterFsSettings settings, Optional<byte[]> corosyncConf, long nowSeconds)
-      throws CannotStart {
+      throws StartupFailure {
     Path file = settings.database();
     try {
       Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
@@ -36,7 +36,7 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
         throw failed;
       }
     } catch (IOException failed) {
-      throw new CannotStart(String.valueOf(failed.getMessage()));
+      throw new StartupFailure(String.valueOf(failed.getMessage()));
     } catch (InvalidInput noTree) {
       throw damaged(file, noTree);
     }
@@ -62,8 +62,8 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
   }
 
   /** What lies in it is no tree. */
-  static CannotStart damaged(Path file, InvalidInput why) {
-    return new CannotStart(
+  static StartupFailure damaged(Path file, InvalidInput why) {
+    return new StartupFailure(
         "the database "
             + file
             + " is damaged ("
@@ -72,11 +72,11 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
   }
 
   /** SQLite takes a file of no bytes for a new database; a full disk or a power cut leaves one. */
-  private static void refuseEmpty(Path file) throws IOException, CannotStart {
+  private static void refuseEmpty(Path file) throws IOException, StartupFailure {
     if (Files.exists(file)
         && Files.size(file) == 0
         && !Files.exists(file.resolveSibling(file.getFileName() + "-wal"))) {
-      throw new CannotStart(
+      throw new StartupFailure(
           "the database "
               + file
               + " is empty: put back a copy, or remove it to start with nothing");

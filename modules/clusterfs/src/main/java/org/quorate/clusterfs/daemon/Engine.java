@@ -27,8 +27,8 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.Outcome;
+import org.quorate.clusterfs.PendingRows;
 import org.quorate.clusterfs.RowChange;
-import org.quorate.clusterfs.Unstored;
 import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.cpg.GroupEvents;
@@ -67,7 +67,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   private final Map<Group, Long> connections = new EnumMap<>(Group.class);
 
   /** Only the engine's thread. */
-  private final Unstored unstored = new Unstored();
+  private final PendingRows unstored = new PendingRows();
 
   private @Nullable Thread thread;
   private volatile View view;

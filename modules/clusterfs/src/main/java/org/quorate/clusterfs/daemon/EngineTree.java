@@ -9,14 +9,14 @@ import org.quorate.clusterfs.View;
 
 /** The tree as the mount sees it: reads from the published view, changes through the engine. */
 final class EngineTree implements PveTree {
-  private record Source(Engine engine, Authors authors, FirstChanges first) {}
+  private record Source(Engine engine, Authors authors, StartupGate first) {}
 
   private volatile Source source;
 
   EngineTree(Engine engine, Authors authors) {
     source =
         new Source(
-            engine, authors, new FirstChanges(() -> isReady(engine.view()), FirstChanges.PATIENCE));
+            engine, authors, new StartupGate(() -> isReady(engine.view()), StartupGate.PATIENCE));
   }
 
   /** From now on it is what the other is. */

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node behind the mount. It runs one {@link Serving}, and after a failed write the next, as if
- * the daemon had been restarted. Between them the mount shows what the first one had last,
+ * The node behind the mount. It runs one {@link ActiveDatabase}, and after a failed write the next,
+ * as if the daemon had been restarted. Between them the mount shows what the first one had last,
  * read-only.
  */
 final class Node implements Recovery.Work, AutoCloseable {
@@ -21,16 +21,16 @@ final class Node implements Recovery.Work, AutoCloseable {
   private final Optional<byte[]> corosyncConf;
   private final Recovery recovery = new Recovery(this, Recovery.FIRST_PAUSE);
   private final EngineTree tree;
-  private Serving serving;
+  private ActiveDatabase serving;
   private @Nullable FuseMount mount;
   private boolean closed;
 
   private Node(ClusterFsSettings settings, Identity identity, Optional<byte[]> corosyncConf)
-      throws CannotStart {
+      throws StartupFailure {
     this.settings = settings;
     this.identity = identity;
     this.corosyncConf = corosyncConf;
-    this.serving = Serving.of(settings, identity, corosyncConf, recovery::failed);
+    this.serving = ActiveDatabase.of(settings, identity, corosyncConf, recovery::failed);
     this.tree = serving.tree();
   }
 
@@ -40,7 +40,7 @@ final class Node implements Recovery.Work, AutoCloseable {
    * @param corosyncConf goes into a new database
    */
   static Node load(ClusterFsSettings settings, Identity identity, Optional<byte[]> corosyncConf)
-      throws CannotStart {
+      throws StartupFailure {
     return new Node(settings, identity, corosyncConf);
   }
 
@@ -69,14 +69,15 @@ final class Node implements Recovery.Work, AutoCloseable {
 
   /** Only when the new one has its database, and room, is the old one taken down. */
   @Override
-  public synchronized void again() throws CannotStart, IOException {
+  public synchronized void again() throws StartupFailure, IOException {
     FuseMount behind = mount;
     if (closed || behind == null) {
       return;
     }
     FreeSpace.require(settings.database());
-    Serving next = Serving.of(settings, identity, corosyncConf, recovery::failed).proven();
-    Serving old = serving;
+    ActiveDatabase next =
+        ActiveDatabase.of(settings, identity, corosyncConf, recovery::failed).proven();
+    ActiveDatabase old = serving;
     serving = next;
     old.close();
     behind.publishAll(() -> tree.follow(next.tree()));

@@ -22,7 +22,7 @@ final class NodeIdentity {
   private NodeIdentity() {}
 
   static Identity find(ClusterFsSettings settings, Optional<byte[]> corosyncConf)
-      throws CannotStart {
+      throws StartupFailure {
     NodeName name = name(settings.hostname());
     int nodeid = STANDALONE_NODEID;
     if (corosyncConf.isPresent()) {
@@ -33,13 +33,13 @@ final class NodeIdentity {
   }
 
   /** The local corosync.conf; empty on a standalone node, which may have Debian's example. */
-  static Optional<byte[]> corosyncConf(Path file) throws CannotStart {
+  static Optional<byte[]> corosyncConf(Path file) throws StartupFailure {
     try {
       return Optional.of(ReadLimit.DEFAULT.readBytes(file)).filter(conf -> !isExample(conf));
     } catch (NoSuchFileException standalone) {
       return Optional.empty();
     } catch (IOException failed) {
-      throw new CannotStart(file + " cannot be read (" + failed.getMessage() + "): run as root");
+      throw new StartupFailure(file + " cannot be read (" + failed.getMessage() + "): run as root");
     }
   }
 
@@ -52,11 +52,11 @@ final class NodeIdentity {
   }
 
   /** The host name up to its first dot. */
-  private static NodeName name(Path file) throws CannotStart {
+  private static NodeName name(Path file) throws StartupFailure {
     try {
       return new NodeName(ReadLimit.DEFAULT.readString(file).strip().split("\\.", 2)[0]);
     } catch (IOException | InvalidInput wrong) {
-      throw new CannotStart(
+      throw new StartupFailure(
           "this host's name cannot be a node's name ("
               + wrong.getMessage()
               + "): set it with hostnamectl");
@@ -64,30 +64,30 @@ final class NodeIdentity {
   }
 
   /** Nothing else in the file can keep this node from serving its files. */
-  static int nodeid(NodeName name, byte[] conf, Path file) throws CannotStart {
+  static int nodeid(NodeName name, byte[] conf, Path file) throws StartupFailure {
     try {
       LocalNode local =
           CorosyncConf.parse(conf)
               .local(name, NodeIdentity::isOwnAddress)
               .orElseThrow(
                   () ->
-                      new CannotStart(
+                      new StartupFailure(
                           file
                               + " has no node '"
                               + name
                               + "': this host was renamed or the file is another cluster's"));
       return local.nodeId().isPresent() ? local.nodeId().get() : askCorosync(name, file);
     } catch (InvalidInput broken) {
-      throw new CannotStart(file + " cannot be used: " + broken.getMessage());
+      throw new StartupFailure(file + " cannot be used: " + broken.getMessage());
     }
   }
 
   /** With udp and udpu Corosync may make the number itself. */
-  private static int askCorosync(NodeName name, Path file) throws CannotStart {
+  private static int askCorosync(NodeName name, Path file) throws StartupFailure {
     try (Cfg corosync = Cfg.connect()) {
       return corosync.localNodeId();
     } catch (CorosyncUnavailable away) {
-      throw new CannotStart(
+      throw new StartupFailure(
           file
               + " gives "
               + name

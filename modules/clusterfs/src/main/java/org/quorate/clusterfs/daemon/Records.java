@@ -10,11 +10,11 @@ import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
-import org.quorate.clusterfs.client.WriteFigures;
+import org.quorate.clusterfs.client.WriteMetrics;
 import org.quorate.clusterfs.discarded.DiscardedChanges;
 import org.quorate.clusterfs.history.Caller;
 import org.quorate.clusterfs.history.store.History;
-import org.quorate.clusterfs.history.store.Stored;
+import org.quorate.clusterfs.history.store.StoredRevision;
 import org.quorate.clusterfs.socket.NodeRecords;
 
 /** The node's own records, in the socket's words. */
@@ -52,7 +52,7 @@ record Records(
   }
 
   @Override
-  public WriteFigures figures() {
+  public WriteMetrics figures() {
     return meter.figures();
   }
 
@@ -61,7 +61,7 @@ record Records(
     return latestSpace.get();
   }
 
-  private HistoryEntry entry(Stored stored) {
+  private HistoryEntry entry(StoredRevision stored) {
     return new HistoryEntry(
         stored.number(),
         stored.path(),

@@ -36,7 +36,7 @@ final class Recovery implements AutoCloseable {
     void stopped(String reason);
 
     /** Goes on with the database opened anew, or says why not. */
-    void again() throws CannotStart, IOException;
+    void again() throws StartupFailure, IOException;
   }
 
   Recovery(Work work, Duration first) {
@@ -85,7 +85,7 @@ final class Recovery implements AutoCloseable {
     try {
       work.again();
       return true;
-    } catch (CannotStart | IOException still) {
+    } catch (StartupFailure | IOException still) {
       LOG.warn("this node stays as it is: {}", still.getMessage());
       return false;
     } catch (RuntimeException bug) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.RowChange;
-import org.quorate.clusterfs.client.WriteFigures;
+import org.quorate.clusterfs.client.WriteMetrics;
 import org.quorate.model.io.ReadLimit;
 
 /** Counts what goes through a {@link Store}, for the last hour in steps of a minute. */
@@ -87,7 +87,7 @@ final class WriteMeter implements Store {
     measured = measured == Integer.MAX_VALUE ? TIMES_MAX : measured + 1;
   }
 
-  synchronized WriteFigures figures() {
+  synchronized WriteMetrics figures() {
     long now = nanos.getAsLong();
     long current = (now - start) / MINUTE_NANOS;
     long transactions = 0;
@@ -103,7 +103,7 @@ final class WriteMeter implements Store {
     long disk = diskBytes.getAsLong();
     long written = diskBytesBefore == Long.MAX_VALUE ? 0 : disk - diskBytesBefore;
     long seconds = Math.min((now - start) / 1_000_000_000L, MINUTES * 60L);
-    return new WriteFigures(
+    return new WriteMetrics(
         seconds, transactions, rowBytes, disk < 0 ? -1 : written, percentile(50), percentile(99));
   }
 

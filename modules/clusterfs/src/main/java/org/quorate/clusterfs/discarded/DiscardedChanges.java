@@ -163,14 +163,14 @@ public final class DiscardedChanges {
   }
 
   /** What is kept, newest first. */
-  public List<Keeping> list() throws IOException {
-    List<Keeping> out = new ArrayList<>();
+  public List<DiscardedSet> list() throws IOException {
+    List<DiscardedSet> out = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory, "*Z-*")) {
       for (Path one : all) {
         String name = String.valueOf(one.getFileName());
         try {
           Instant time = NAME.parse(name.substring(0, name.indexOf('-')), Instant::from);
-          out.add(new Keeping(one, time, changes(one)));
+          out.add(new DiscardedSet(one, time, changes(one)));
         } catch (DateTimeException notOurs) {
           LOG.debug("{} is not ours", one);
         }
@@ -179,7 +179,9 @@ public final class DiscardedChanges {
       return List.of();
     }
     out.sort(
-        Comparator.comparing(Keeping::time).thenComparing(k -> number(k.directory())).reversed());
+        Comparator.comparing(DiscardedSet::time)
+            .thenComparing(k -> number(k.directory()))
+            .reversed());
     return List.copyOf(out);
   }
 
@@ -206,8 +208,8 @@ public final class DiscardedChanges {
   }
 
   private void removeOld(Instant now) throws IOException {
-    List<Keeping> all = list();
-    for (Keeping old : all.subList(Math.min(all.size(), DIRECTORIES_MAX), all.size())) {
+    List<DiscardedSet> all = list();
+    for (DiscardedSet old : all.subList(Math.min(all.size(), DIRECTORIES_MAX), all.size())) {
       if (old.time().isBefore(now.minus(KEPT_AT_LEAST))) {
         remove(old.directory());
       }

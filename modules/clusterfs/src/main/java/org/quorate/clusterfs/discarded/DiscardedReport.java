@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.quorate.clusterfs.DiscardedFile;
-import org.quorate.clusterfs.difference.Difference;
+import org.quorate.clusterfs.difference.UnifiedDiff;
 
 /** The text of difference.txt. Its first word is the number of changes. */
 final class DiscardedReport {
@@ -24,7 +24,7 @@ final class DiscardedReport {
         .append("what the cluster has (-) to what this node had (+).\n");
     for (DiscardedFile file : files) {
       out.append('\n').append(heading(file, nodeName)).append('\n');
-      out.append(Difference.of(file.path(), file.kept(), file.own()).text());
+      out.append(UnifiedDiff.of(file.path(), file.kept(), file.own()).text());
     }
     return out.toString();
   }

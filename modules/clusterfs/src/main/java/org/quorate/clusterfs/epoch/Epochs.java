@@ -18,7 +18,7 @@ import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.RowChange;
 import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.sync.RequestOutcomes;
-import org.quorate.clusterfs.sync.Sent;
+import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.wire.RoundId;
 
 /**
@@ -79,10 +79,10 @@ public final class Epochs implements RequestOutcomes {
   private final Acks acks = new Acks();
 
   /** Requests applied here whose callers wait; the table tells what ends their waiting. */
-  private final Unanswered unanswered;
+  private final UnacknowledgedRequests unanswered;
 
   /** Requests whose round ended before their order was known; the next OPEN decides about them. */
-  private final Unordered unordered = new Unordered();
+  private final UnorderedRequests unordered = new UnorderedRequests();
 
   /**
    * Where this node's tree comes from. Every change of it is given to be stored before anything is
@@ -128,7 +128,7 @@ public final class Epochs implements RequestOutcomes {
     this.rules = rules;
     this.out = out;
     this.treeVersion = treeVersion;
-    this.unanswered = new Unanswered(out);
+    this.unanswered = new UnacknowledgedRequests(out);
   }
 
   public EpochRecord record() {
@@ -217,7 +217,8 @@ public final class Epochs implements RequestOutcomes {
     Round next = Round.of(id, election, told, start);
     boolean leads = next.leader().equals(self);
     progress =
-        RoundProgress.of(next, leads ? Optional.of(new Leading(next, now, out)) : Optional.empty());
+        RoundProgress.of(
+            next, leads ? Optional.of(new EpochLeader(next, now, out)) : Optional.empty());
     acks.retain(next.members());
     counted = false;
     out.accept(new Command.ReadVotes(++asked));
@@ -253,7 +254,7 @@ public final class Epochs implements RequestOutcomes {
    *
    * @return this node's requests that were not done, to be sent again
    */
-  public List<Sent> opened(byte[] payload) {
+  public List<SentRequest> opened(byte[] payload) {
     if (progress.round().isEmpty()) {
       return List.of();
     }
@@ -294,7 +295,8 @@ public final class Epochs implements RequestOutcomes {
       out.accept(new Command.Complete(id, outcome));
     } else {
       Era era = record.eras().getLast();
-      unanswered.add(new Waiting(id, outcome, progress.position(), era, treeVersion.getAsLong()));
+      unanswered.add(
+          new PendingRequest(id, outcome, progress.position(), era, treeVersion.getAsLong()));
     }
   }
 
@@ -304,7 +306,7 @@ public final class Epochs implements RequestOutcomes {
   }
 
   @Override
-  public void unordered(Sent sent) {
+  public void unordered(SentRequest sent) {
     Optional<Round> ended = progress.round().filter(now -> quorate);
     if (ended.isPresent()) {
       Round now = ended.get();
@@ -398,7 +400,7 @@ public final class Epochs implements RequestOutcomes {
     progress.leading().ifPresent(leader -> lead(leader, now));
   }
 
-  private void lead(Leading leader, Now now) {
+  private void lead(EpochLeader leader, Now now) {
     if (!rules.needsQuorum()) {
       leader.open(1, now);
     } else if (!quorate) {

@@ -19,7 +19,7 @@ import java.util.SortedSet;
  */
 record RoundProgress(
     Optional<Round> round,
-    Optional<Leading> leading,
+    Optional<EpochLeader> leading,
     SortedSet<Integer> foreign,
     boolean entered,
     boolean open,
@@ -37,7 +37,7 @@ record RoundProgress(
           0,
           Optional.empty());
 
-  static RoundProgress of(Round round, Optional<Leading> leading) {
+  static RoundProgress of(Round round, Optional<EpochLeader> leading) {
     return new RoundProgress(
         Optional.of(round), leading, NONE.foreign, false, false, 0, Optional.empty());
   }

@@ -10,7 +10,7 @@ import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.sync.GroupMachine;
 import org.quorate.clusterfs.sync.Mode;
-import org.quorate.clusterfs.sync.Sent;
+import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.tree.Entry;
 import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.wire.RoundId;
@@ -102,7 +102,7 @@ final class Appends {
    * Of what was not done and is to be sent again, all but the appends: the end may be another now,
    * so they wait for their turn again.
    */
-  List<Sent> takeBack(List<Sent> again) {
+  List<SentRequest> takeBack(List<SentRequest> again) {
     return again.stream()
         .filter(
             sent -> {

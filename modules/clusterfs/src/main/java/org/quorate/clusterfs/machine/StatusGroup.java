@@ -23,7 +23,7 @@ import org.quorate.clusterfs.kvstore.StatusTable;
 import org.quorate.clusterfs.log.ClusterLog;
 import org.quorate.clusterfs.log.LogEntry;
 import org.quorate.clusterfs.sync.Application;
-import org.quorate.clusterfs.sync.Sent;
+import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.wire.Message;
 import org.quorate.clusterfs.wire.RoundId;
 import org.quorate.clusterfs.wire.StatusUpdate;
@@ -211,7 +211,7 @@ final class StatusGroup implements Application {
   }
 
   @Override
-  public List<Sent> opened(byte[] payload) {
+  public List<SentRequest> opened(byte[] payload) {
     throw new InvalidInput("an epoch in the status group");
   }
 

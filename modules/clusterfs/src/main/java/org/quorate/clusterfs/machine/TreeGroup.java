@@ -24,9 +24,9 @@ import org.quorate.clusterfs.epoch.EpochRecord;
 import org.quorate.clusterfs.epoch.Epochs;
 import org.quorate.clusterfs.epoch.Rules;
 import org.quorate.clusterfs.sync.Application;
-import org.quorate.clusterfs.sync.Sent;
+import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.tree.Change;
-import org.quorate.clusterfs.tree.Discarding;
+import org.quorate.clusterfs.tree.DiscardFinder;
 import org.quorate.clusterfs.tree.Entry;
 import org.quorate.clusterfs.tree.LockTimers;
 import org.quorate.clusterfs.tree.Path;
@@ -181,7 +181,7 @@ final class TreeGroup implements Application {
   }
 
   @Override
-  public List<Sent> opened(byte[] payload) {
+  public List<SentRequest> opened(byte[] payload) {
     return appends.takeBack(epochs.opened(payload));
   }
 
@@ -216,7 +216,8 @@ final class TreeGroup implements Application {
       out.accept(new Command.KeepCopy());
     }
     common.ifPresent(
-        version -> out.accept(new Command.Discarded(Discarding.discarded(before, version, tree))));
+        version ->
+            out.accept(new Command.Discarded(DiscardFinder.discarded(before, version, tree))));
     out.accept(new Command.Persist(rows));
     announce(
         before,

@@ -109,7 +109,7 @@ public final class Comparison {
   }
 
   private void message(String name, Group group, byte[] bytes) {
-    Rewriting.difference(group, bytes)
+    RoundTrip.difference(group, bytes)
         .ifPresentOrElse(
             why -> tally.differ(Kind.MESSAGE, name + ": " + why), () -> tally.agree(Kind.MESSAGE));
   }
@@ -179,7 +179,7 @@ public final class Comparison {
   }
 
   private void traces() throws IOException {
-    Beginnings beginnings = new Beginnings(databases);
+    InitialDatabases beginnings = new InitialDatabases(databases);
     List<RecordedTrace> traces = new ArrayList<>();
     for (Path file : recordings.traceFiles()) {
       read(file, Recordings::trace).ifPresent(traces::add);

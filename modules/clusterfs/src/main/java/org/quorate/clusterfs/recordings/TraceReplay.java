@@ -27,11 +27,11 @@ final class TraceReplay {
 
   private final RecordedTrace trace;
   private final List<RecordedDatabase> databases;
-  private final Beginnings beginnings;
+  private final InitialDatabases beginnings;
   private final Tally tally = new Tally();
   private final List<Replay> replayed = new ArrayList<>();
 
-  TraceReplay(RecordedTrace trace, List<RecordedDatabase> databases, Beginnings beginnings) {
+  TraceReplay(RecordedTrace trace, List<RecordedDatabase> databases, InitialDatabases beginnings) {
     this.trace = trace;
     this.databases = databases;
     this.beginnings = beginnings;
@@ -165,7 +165,7 @@ final class TraceReplay {
   }
 
   /** Lets the beginnings learn what leaders sent, before anything is replayed. */
-  static void learn(RecordedTrace trace, Beginnings beginnings) {
+  static void learn(RecordedTrace trace, InitialDatabases beginnings) {
     for (RecordedEvent event : trace.events()) {
       if (event.input() instanceof Input.Delivered(Group group, Member _, byte[] bytes)
           && group == Group.DCDB) {

@@ -39,7 +39,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   private final UserPrincipal owner;
   private final NodeRequests node;
   private final SocketRequests requests;
-  private final Announcements announcements;
+  private final ThreadAuthors announcements;
   private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
   private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
@@ -49,7 +49,7 @@ public final class ClusterFsSocket implements AutoCloseable {
       ServerSocketChannel server,
       NodeRequests node,
       NodeRecords records,
-      Announcements announcements)
+      ThreadAuthors announcements)
       throws IOException {
     this.path = path;
     this.server = server;
@@ -61,7 +61,7 @@ public final class ClusterFsSocket implements AutoCloseable {
 
   /** Listens at once; a file left by an earlier daemon is replaced. */
   public static ClusterFsSocket listen(
-      Path path, NodeRequests node, NodeRecords records, Announcements announcements)
+      Path path, NodeRequests node, NodeRecords records, ThreadAuthors announcements)
       throws IOException {
     Path directory = path.toAbsolutePath().getParent();
     if (directory != null) {
@@ -178,7 +178,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   private void author(SocketChannel peer, LineReader lines, ObjectNode request) throws IOException {
     long thread = request.path("thread").asLong(0);
     UserId user = UserId.parse(request.path("user").asString(""));
-    try (Announcements.Announced announced = announcements.announce(thread, user)) {
+    try (ThreadAuthors.Announced announced = announcements.announce(thread, user)) {
       LOG.trace("{}: thread {} works for {}", announced, thread, user);
       send(peer, SocketRequests.ok());
       awaitEnd(lines);

@@ -7,7 +7,7 @@ import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DiscardedMerge;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
-import org.quorate.clusterfs.client.WriteFigures;
+import org.quorate.clusterfs.client.WriteMetrics;
 
 /**
  * The node's own records (history, discarded changes, figures) as the socket needs them; each
@@ -23,7 +23,7 @@ public interface NodeRecords {
   /** What merges threw away, newest first. */
   List<DiscardedMerge> discarded() throws IOException;
 
-  WriteFigures figures();
+  WriteMetrics figures();
 
   /** Free space for the database; empty when it is not known. */
   Optional<DatabaseSpace> space();

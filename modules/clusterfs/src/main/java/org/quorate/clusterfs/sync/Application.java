@@ -42,7 +42,7 @@ public interface Application {
    *
    * @return what was never applied and is to be sent again
    */
-  List<Sent> opened(byte[] payload);
+  List<SentRequest> opened(byte[] payload);
 
   /** The leader says that changes are refused from here on. */
   void closed();

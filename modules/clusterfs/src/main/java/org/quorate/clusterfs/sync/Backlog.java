@@ -19,10 +19,10 @@ final class Backlog {
     record Pass(Gate gate, byte[] payload) implements LeaderDecision {}
 
     /** The order of the changes up to this place. */
-    record Order(Place upTo) implements LeaderDecision {}
+    record Order(ChangePosition upTo) implements LeaderDecision {}
   }
 
-  private record Placed(Queued change, Place place) {}
+  private record Placed(Queued change, ChangePosition place) {}
 
   /** Delivered and not taken out yet; their places follow each other. */
   private final Deque<Placed> changes = new ArrayDeque<>();
@@ -31,10 +31,10 @@ final class Backlog {
   private final Deque<LeaderDecision> decisions = new ArrayDeque<>();
 
   /** Of the last change that was delivered in this round. */
-  private Place last = Place.START;
+  private ChangePosition last = ChangePosition.START;
 
   /** Up to which the leader has told the order; never goes back within a round. */
-  private Place ordered = Place.START;
+  private ChangePosition ordered = ChangePosition.START;
 
   /** The position of the last change that was taken out to be applied; 0 in a new round. */
   private long taken;
@@ -64,7 +64,7 @@ final class Backlog {
   }
 
   /** The place of the last change that was delivered. */
-  Place last() {
+  ChangePosition last() {
     return last;
   }
 
@@ -96,14 +96,14 @@ final class Backlog {
    * The order is known up to this place; false when this node was delivered other changes: then it
    * knows no more of the order than before.
    */
-  boolean order(Place upTo) {
+  boolean order(ChangePosition upTo) {
     if (upTo.equals(last)) {
       ordered = upTo;
       return true;
     }
     Iterator<Placed> latest = changes.descendingIterator();
     while (latest.hasNext()) {
-      Place place = latest.next().place();
+      ChangePosition place = latest.next().place();
       if (place.position() <= upTo.position()) {
         boolean same = place.equals(upTo);
         ordered = same ? place : ordered;
@@ -118,8 +118,8 @@ final class Backlog {
     List<Queued> left = changes.stream().map(Placed::change).toList();
     changes.clear();
     decisions.clear();
-    last = Place.START;
-    ordered = Place.START;
+    last = ChangePosition.START;
+    ordered = ChangePosition.START;
     taken = 0;
     return left;
   }

@@ -26,9 +26,9 @@ final class Changes {
 
     int memberCount();
 
-    void tellOrder(Place upTo, Now now);
+    void tellOrder(ChangePosition upTo, Now now);
 
-    void sendAgain(Sent sent, Now now);
+    void sendAgain(SentRequest sent, Now now);
 
     void leave(String reason);
 
@@ -168,7 +168,7 @@ final class Changes {
       }
       switch (decision.get()) {
         case LeaderDecision.Pass pass -> pass(pass, now);
-        case LeaderDecision.Order(Place upTo) -> order(upTo, now);
+        case LeaderDecision.Order(ChangePosition upTo) -> order(upTo, now);
       }
     }
     if (machine.isSynced() && gate == Gate.OPEN && machine.isLeader()) {
@@ -215,7 +215,7 @@ final class Changes {
     }
   }
 
-  private void order(Place upTo, Now now) {
+  private void order(ChangePosition upTo, Now now) {
     if (application.awaitsOrder() && !backlog.order(upTo) && strayedMillis.isEmpty()) {
       machine.log(
           Level.WARN, "a lost member's message is missing here: what follows is not applied");

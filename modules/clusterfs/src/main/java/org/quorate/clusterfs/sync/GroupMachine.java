@@ -83,13 +83,13 @@ public final class GroupMachine implements Participant {
    * Messages that came before the last STATE, and later those of members that are not in step yet
    * (section 3.4).
    */
-  private final Deferred deferred;
+  private final DeferredMessages deferred;
 
   /** Messages that came after the last STATE, until they are applied. Ends with the round. */
   private final Changes changes;
 
   /** Who may append next. Begins anew with each round. */
-  private final Turns turns = new Turns();
+  private final AppendQueues turns = new AppendQueues();
 
   private final DelayedAppends delayed = new DelayedAppends();
 
@@ -139,7 +139,7 @@ public final class GroupMachine implements Participant {
     this.outgoing = new Outgoing(group, out);
     this.members = new Members(self);
     this.requests = new Requests(outcomes);
-    this.deferred = new Deferred(self, requests);
+    this.deferred = new DeferredMessages(self, requests);
     this.changes = new Changes(self, application, requests, delayed, new ForChanges());
   }
 
@@ -175,10 +175,10 @@ public final class GroupMachine implements Participant {
 
   /** Sends a message whose local delivery answers the request {@code id}. */
   public void request(long id, int subtype, byte[] payload, Now now) {
-    request(new Sent(id, subtype, payload), now);
+    request(new SentRequest(id, subtype, payload), now);
   }
 
-  private void request(Sent request, Now now) {
+  private void request(SentRequest request, Now now) {
     requests.await(outgoing.nextCount(), request);
     send(request.subtype(), request.payload(), now);
   }
@@ -400,7 +400,7 @@ public final class GroupMachine implements Participant {
         if (sender.equals(self)) {
           changes.heardOwnOrder();
         }
-        Place.parse(message.payload())
+        ChangePosition.parse(message.payload())
             .ifPresent(to -> hear(sender, new LeaderDecision.Order(to), now));
       }
       case TURN ->
@@ -618,12 +618,12 @@ public final class GroupMachine implements Participant {
     }
 
     @Override
-    public void tellOrder(Place upTo, Now now) {
+    public void tellOrder(ChangePosition upTo, Now now) {
       outgoing.order(upTo, round, now);
     }
 
     @Override
-    public void sendAgain(Sent sent, Now now) {
+    public void sendAgain(SentRequest sent, Now now) {
       request(sent, now);
     }
 

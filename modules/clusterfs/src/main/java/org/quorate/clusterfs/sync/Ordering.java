@@ -16,7 +16,7 @@ final class Ordering {
   private int underWay;
 
   /** Up to which place to say the order now. */
-  Optional<Place> due(Place last) {
+  Optional<ChangePosition> due(ChangePosition last) {
     if (last.position() <= said || underWay >= UNDER_WAY_MAX) {
       return Optional.empty();
     }

@@ -71,7 +71,7 @@ final class Outgoing {
     out.accept(new Command.MulticastBulk(group, List.of(end)));
   }
 
-  void order(Place upTo, RoundId round, Now now) {
+  void order(ChangePosition upTo, RoundId round, Now now) {
     say(new EpochMessage(Kind.ORDER, now.wallSeconds(), round, upTo.encode()));
   }
 

@@ -15,7 +15,7 @@ public interface RequestOutcomes {
    * Its message was delivered, and the membership changed before its order was known here: others
    * may have applied it.
    */
-  void unordered(Sent sent);
+  void unordered(SentRequest sent);
 
   /** It may have happened. */
   void unknown(long id);

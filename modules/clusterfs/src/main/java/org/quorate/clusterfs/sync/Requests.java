@@ -9,7 +9,7 @@ import org.quorate.clusterfs.Outcome;
 /** The local requests whose messages are on their way, by the message's count (section 3.5). */
 final class Requests {
   /** Each leaves when its message is delivered, fails, or nobody can tell any more. */
-  private final TreeMap<Long, Sent> byCount = new TreeMap<>();
+  private final TreeMap<Long, SentRequest> byCount = new TreeMap<>();
 
   private final RequestOutcomes outcomes;
 
@@ -21,7 +21,7 @@ final class Requests {
     return byCount.size();
   }
 
-  void await(long count, Sent sent) {
+  void await(long count, SentRequest sent) {
     byCount.put(count, sent);
   }
 
@@ -39,7 +39,7 @@ final class Requests {
 
   /** This count was not sent. */
   void failed(long count) {
-    Sent sent = byCount.remove(count);
+    SentRequest sent = byCount.remove(count);
     if (sent != null) {
       outcomes.refused(sent.id(), Errno.EBUSY);
     }
@@ -47,7 +47,7 @@ final class Requests {
 
   /** This count was delivered, and its order never became known here. */
   void unordered(long count) {
-    Sent sent = byCount.remove(count);
+    SentRequest sent = byCount.remove(count);
     if (sent != null) {
       outcomes.unordered(sent);
     }
@@ -55,7 +55,7 @@ final class Requests {
 
   /** Others may have applied this count; false when nobody waits for it. */
   boolean unknown(long count) {
-    Sent sent = byCount.remove(count);
+    SentRequest sent = byCount.remove(count);
     if (sent != null) {
       outcomes.unknown(sent.id());
     }
@@ -64,7 +64,7 @@ final class Requests {
 
   /** Nobody will learn any more what became of them. */
   void abandon() {
-    List<Sent> all = new ArrayList<>(byCount.values());
+    List<SentRequest> all = new ArrayList<>(byCount.values());
     byCount.clear();
     all.forEach(sent -> outcomes.unknown(sent.id()));
   }

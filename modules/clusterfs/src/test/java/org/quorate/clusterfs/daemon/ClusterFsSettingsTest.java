@@ -14,7 +14,7 @@ class ClusterFsSettingsTest {
   @TempDir Path dir;
 
   @Test
-  void defaultsAreThePlacesOfProxmoxVe() throws CannotStart {
+  void defaultsAreThePlacesOfProxmoxVe() throws StartupFailure {
     ClusterFsSettings settings = ClusterFsSettings.from(new Properties());
     assertThat(settings)
         .isEqualTo(
@@ -34,7 +34,7 @@ class ClusterFsSettingsTest {
   }
 
   @Test
-  void eachCanBeGiven() throws CannotStart {
+  void eachCanBeGiven() throws StartupFailure {
     Properties properties = new Properties();
     for (String key :
         new String[] {"mount", "database", "history", "corosync-conf", "socket", "hostname"}) {
@@ -65,7 +65,7 @@ class ClusterFsSettingsTest {
       Properties properties = new Properties();
       properties.setProperty(ClusterFsSettings.PREFIX + key, "maybe");
       assertThatThrownBy(() -> ClusterFsSettings.from(properties))
-          .isInstanceOf(CannotStart.class)
+          .isInstanceOf(StartupFailure.class)
           .hasMessageContaining(key + " is 'maybe': it must be on or off");
     }
   }
@@ -75,7 +75,7 @@ class ClusterFsSettingsTest {
     Properties properties = new Properties();
     properties.setProperty(ClusterFsSettings.PREFIX + "durability", "maybe");
     assertThatThrownBy(() -> ClusterFsSettings.from(properties))
-        .isInstanceOf(CannotStart.class)
+        .isInstanceOf(StartupFailure.class)
         .hasMessageContaining("must be full or normal");
   }
 
@@ -88,14 +88,14 @@ class ClusterFsSettingsTest {
   @Test
   void theLockFileBelongsToOneProcessAndIsFreeAfterwards() throws Exception {
     Path file = dir.resolve("a/lock");
-    try (OnlyInstance first = OnlyInstance.claim(file)) {
+    try (InstanceLock first = InstanceLock.claim(file)) {
       assertThat(first).isNotNull();
     }
-    try (OnlyInstance again = OnlyInstance.claim(file)) {
+    try (InstanceLock again = InstanceLock.claim(file)) {
       assertThat(again).isNotNull();
     }
-    assertThatThrownBy(() -> OnlyInstance.claim(Path.of("/proc/nothing/lock")))
-        .isInstanceOf(CannotStart.class)
+    assertThatThrownBy(() -> InstanceLock.claim(Path.of("/proc/nothing/lock")))
+        .isInstanceOf(StartupFailure.class)
         .hasMessageContaining("run as root");
   }
 }

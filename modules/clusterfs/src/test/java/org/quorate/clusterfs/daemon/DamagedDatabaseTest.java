@@ -73,20 +73,20 @@ class DamagedDatabaseTest {
     }
   }
 
-  private ClusterFs open(Optional<byte[]> corosyncConf) throws CannotStart, IOException {
+  private ClusterFs open(Optional<byte[]> corosyncConf) throws StartupFailure, IOException {
     Properties properties = new Properties();
     properties.setProperty(ClusterFsSettings.PREFIX + "database", file.toString());
     ClusterFsSettings settings = ClusterFsSettings.from(properties);
     Now now = new Now(1_800_000_000, 0);
     try (Database database = Database.open(settings, corosyncConf, now.wallSeconds())) {
       Identity identity = new Identity(new NodeName("pve1"), 0, 10, "10.0.0.1", false);
-      return Serving.machine(identity, database, now, settings);
+      return ActiveDatabase.machine(identity, database, now, settings);
     }
   }
 
   private void refused(String why) {
     assertThatThrownBy(() -> open(Optional.empty()))
-        .isInstanceOf(CannotStart.class)
+        .isInstanceOf(StartupFailure.class)
         .hasMessageContaining(file.toString())
         .hasMessageContaining(why)
         .hasMessageMatching("(?s).*: put back a copy, or (re)?move it.*");

@@ -41,7 +41,7 @@ final class MountedNode implements AutoCloseable, Cluster, EngineListener {
 
   private final Engine engine;
   private final FuseMount mount;
-  private final Publication publication;
+  private final TreePublisher publication;
   private final Map<Group, Long> connections =
       Collections.synchronizedMap(new EnumMap<>(Group.class));
   private final AtomicLong peerCount = new AtomicLong();
@@ -64,7 +64,7 @@ final class MountedNode implements AutoCloseable, Cluster, EngineListener {
             new EngineTree(engine, new Authors(new Processes(), 1)),
             () -> engine.view().usage(),
             33);
-    publication = new Publication(mount);
+    publication = new TreePublisher(mount);
     engine.quorum(true, Set.of(1));
     engine.votes(Votes.oneEach(1, Set.of(1)), 0);
     engine.nodes("demo", 3, List.of(new ClusterNode("pve1", 1), new ClusterNode("pve2", 2)));

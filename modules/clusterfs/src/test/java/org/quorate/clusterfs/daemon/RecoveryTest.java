@@ -29,10 +29,10 @@ class RecoveryTest {
     }
 
     @Override
-    public void again() throws CannotStart, IOException {
+    public void again() throws StartupFailure, IOException {
       switch (attempts.incrementAndGet()) {
         case 1 -> throw new IOException("no room");
-        case 2 -> throw new CannotStart("the database is damaged");
+        case 2 -> throw new StartupFailure("the database is damaged");
         default -> told.add("again");
       }
     }
@@ -64,7 +64,7 @@ class RecoveryTest {
           }
           stored.add(changes);
         };
-    Store store = new OneFailure(disk, told::add);
+    Store store = new FailStopStore(disk, told::add);
     store.apply(List.of(new RowChange.Remove(1)));
     full[0] = true;
     assertThat(fails(store)).isEqualTo("full");

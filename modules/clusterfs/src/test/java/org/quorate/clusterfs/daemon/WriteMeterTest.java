@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.RowChange;
-import org.quorate.clusterfs.client.WriteFigures;
+import org.quorate.clusterfs.client.WriteMetrics;
 
 class WriteMeterTest {
   private static final List<RowChange> FILE =
@@ -31,11 +31,11 @@ class WriteMeterTest {
 
   @Test
   void transactionsOfTheLastHourAreCounted() throws IOException {
-    assertThat(meter.figures()).isEqualTo(new WriteFigures(0, 0, 0, 0, 0, 0));
+    assertThat(meter.figures()).isEqualTo(new WriteMetrics(0, 0, 0, 0, 0, 0));
     meter.apply(FILE);
     pass(Duration.ofMinutes(10));
     meter.apply(FILE);
-    assertThat(meter.figures()).isEqualTo(new WriteFigures(600, 2, 200, 8192, 900, 900));
+    assertThat(meter.figures()).isEqualTo(new WriteMetrics(600, 2, 200, 8192, 900, 900));
     pass(Duration.ofMinutes(51));
     assertThat(meter.figures().transactions()).as("the first is older").isEqualTo(1);
     assertThat(meter.figures().seconds()).isEqualTo(3600);

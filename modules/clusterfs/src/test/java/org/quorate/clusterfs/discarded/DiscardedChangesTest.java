@@ -59,7 +59,7 @@ class DiscardedChangesTest {
     assertThat(announced)
         .containsExactly(
             "3 changes of this node discarded by a merge: see " + kept + "/difference.txt");
-    assertThat(changes().list()).containsExactly(new Keeping(kept, now, 3));
+    assertThat(changes().list()).containsExactly(new DiscardedSet(kept, now, 3));
   }
 
   private static String mode(Path path) throws IOException {

@@ -18,7 +18,7 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.Votes;
-import org.quorate.clusterfs.sync.Sent;
+import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.Index;
 import org.quorate.clusterfs.wire.Index.IndexEntry;
@@ -46,7 +46,7 @@ class EpochsStage {
   RoundId last = RoundId.NONE;
 
   /** What is to be sent again since the last OPEN. */
-  List<Sent> again = List.of();
+  List<SentRequest> again = List.of();
 
   /** A round of these members, all of which have this node's tree and past. */
   RoundId round(Member... members) {

@@ -23,7 +23,7 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.Votes;
-import org.quorate.clusterfs.sync.Sent;
+import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.RoundId;
 
@@ -31,7 +31,7 @@ import org.quorate.clusterfs.wire.RoundId;
 class EpochsTest extends EpochsStage {
   private static final Outcome NO_SUCH_FILE = new Outcome.Failed(Errno.ENOENT);
 
-  private static final Sent SENT = new Sent(5, 1, new byte[0]);
+  private static final SentRequest SENT = new SentRequest(5, 1, new byte[0]);
 
   /** How a request of three members comes into each state; its id is 5. */
   private static final Map<String, Consumer<EpochsStage>> BEFORE =

@@ -22,7 +22,7 @@ import org.quorate.clusterfs.history.Caller;
 import org.quorate.clusterfs.history.store.Content;
 import org.quorate.clusterfs.history.store.History;
 import org.quorate.clusterfs.history.store.HistoryLimits;
-import org.quorate.clusterfs.history.store.Stored;
+import org.quorate.clusterfs.history.store.StoredRevision;
 import org.quorate.clusterfs.sqlite.SqliteStore;
 import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
@@ -58,13 +58,13 @@ class ReleasedDataTest {
   void everyRevisionOfAFileIsThere() throws Exception {
     try (History history = History.open(copy("7419737/history.db"), HistoryLimits.USUAL)) {
       String path = "nodes/node1/qemu-server/4010.conf";
-      List<Stored> changes = history.list(path, 100);
+      List<StoredRevision> changes = history.list(path, 100);
       assertThat(changes).hasSize(27);
-      for (Stored change : changes) {
+      for (StoredRevision change : changes) {
         Content content = history.get(path, change.number()).orElseThrow();
         assertThat(content.bytes().map(bytes -> (long) bytes.length))
             .isEqualTo(
-                change.kind() == Stored.Kind.REMOVED
+                change.kind() == StoredRevision.Kind.REMOVED
                     ? Optional.empty()
                     : Optional.of(change.size()));
       }
@@ -98,22 +98,28 @@ class ReleasedDataTest {
   @ValueSource(strings = {"node1", "node2"})
   void olderRevisionsKeepTheirContentAndAuthor(String node) throws Exception {
     try (History history = history(node)) {
-      List<Stored> changes = history.list("user.cfg", 100).reversed();
+      List<StoredRevision> changes = history.list("user.cfg", 100).reversed();
 
       assertThat(changes)
-          .extracting(Stored::kind, Stored::time, Stored::last, Stored::size)
+          .extracting(
+              StoredRevision::kind,
+              StoredRevision::time,
+              StoredRevision::last,
+              StoredRevision::size)
           .containsExactly(
-              tuple(Stored.Kind.CREATED, 1_798_250_952L, 130L, 13L),
-              tuple(Stored.Kind.CHANGED, 1_798_250_952L, 135L, 56L),
-              tuple(Stored.Kind.CHANGED, 1_798_250_953L, 145L, 84L),
-              tuple(Stored.Kind.CHANGED, 1_798_250_954L, 150L, 108L),
-              tuple(Stored.Kind.CHANGED, 1_798_250_955L, 162L, 122L),
-              tuple(Stored.Kind.CHANGED, 1_798_250_956L, 172L, 125L));
+              tuple(StoredRevision.Kind.CREATED, 1_798_250_952L, 130L, 13L),
+              tuple(StoredRevision.Kind.CHANGED, 1_798_250_952L, 135L, 56L),
+              tuple(StoredRevision.Kind.CHANGED, 1_798_250_953L, 145L, 84L),
+              tuple(StoredRevision.Kind.CHANGED, 1_798_250_954L, 150L, 108L),
+              tuple(StoredRevision.Kind.CHANGED, 1_798_250_955L, 162L, 122L),
+              tuple(StoredRevision.Kind.CHANGED, 1_798_250_956L, 172L, 125L));
       Optional<Caller> author =
           node.equals("node1")
               ? Optional.of(new Caller("root@pam", "quorate-api"))
               : Optional.empty();
-      assertThat(changes).extracting(Stored::writer, Stored::caller).containsOnly(tuple(1, author));
+      assertThat(changes)
+          .extracting(StoredRevision::writer, StoredRevision::caller)
+          .containsOnly(tuple(1, author));
       assertThat(bytes(history, changes.get(0))).asString(UTF_8).isEqualTo("group:ops:::\n");
       assertThat(bytes(history, changes.get(1)))
           .asString(UTF_8)
@@ -125,7 +131,7 @@ class ReleasedDataTest {
     return History.open(copy("0484172b/" + node + "-history.db"), HistoryLimits.USUAL);
   }
 
-  private static byte[] bytes(History history, Stored change) throws IOException {
+  private static byte[] bytes(History history, StoredRevision change) throws IOException {
     return history.get(change.path(), change.number()).orElseThrow().bytes().orElseThrow();
   }
 

@@ -44,7 +44,7 @@ import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
 import org.quorate.clusterfs.client.Lines;
 import org.quorate.clusterfs.client.Watch;
-import org.quorate.clusterfs.client.WriteFigures;
+import org.quorate.clusterfs.client.WriteMetrics;
 import org.quorate.clusterfs.daemon.ScriptedMachine;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -133,14 +133,14 @@ class ClusterFsSocketTest {
         }
 
         @Override
-        public WriteFigures figures() {
-          return new WriteFigures(3600, 12, 4000, 81920, 900, 8000);
+        public WriteMetrics figures() {
+          return new WriteMetrics(3600, 12, 4000, 81920, 900, 8000);
         }
       };
 
   private final Map<Long, UserId> announced = new ConcurrentHashMap<>();
 
-  private final Announcements announcements =
+  private final ThreadAuthors announcements =
       (thread, user) -> {
         announced.put(thread, user);
         return () -> announced.remove(thread, user);

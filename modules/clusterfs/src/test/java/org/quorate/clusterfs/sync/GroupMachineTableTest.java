@@ -278,7 +278,7 @@ class GroupMachineTableTest {
     public void refused(long id, Errno errno) {}
 
     @Override
-    public void unordered(Sent sent) {}
+    public void unordered(SentRequest sent) {}
 
     @Override
     public void unknown(long id) {}

@@ -39,7 +39,7 @@ class OrderTest {
   private final GroupMachine machine =
       new GroupMachine(Group.DCDB, SELF, changes, told, commands::add);
   private final RoundId round = new RoundId(1, 1000, 1, 10);
-  private Place place = Place.START;
+  private ChangePosition place = ChangePosition.START;
 
   @BeforeEach
   void together() {
@@ -55,7 +55,7 @@ class OrderTest {
     for (Member member : List.of(SELF, LEADER, THIRD)) {
       from(member, new Message.State(1, 1000, id, NOTHING).encode());
     }
-    place = Place.START;
+    place = ChangePosition.START;
   }
 
   private void from(Member sender, byte[] message) {
@@ -68,12 +68,12 @@ class OrderTest {
     place = placeAfter(place, sender, count);
   }
 
-  private static Place placeAfter(Place before, Member sender, long count) {
+  private static ChangePosition placeAfter(ChangePosition before, Member sender, long count) {
     Message.Normal change = new Message.Normal(7, 1, 1000, count, NOTHING);
     return before.then(new MessageQueue.Queued(sender, change, change.encode()));
   }
 
-  private void order(Member sender, Place upTo) {
+  private void order(Member sender, ChangePosition upTo) {
     from(sender, new EpochMessage(Kind.ORDER, 1000, round, upTo.encode()).encode());
   }
 
@@ -84,7 +84,7 @@ class OrderTest {
     assertThat(changes.applied).isEmpty();
     order(THIRD, place);
     assertThat(changes.applied).as("only the leader's word counts").isEmpty();
-    order(LEADER, placeAfter(Place.START, THIRD, 1));
+    order(LEADER, placeAfter(ChangePosition.START, THIRD, 1));
     assertThat(changes.applied).containsExactly("3:1");
     order(LEADER, place);
     assertThat(changes.applied).containsExactly("3:1", "2:1");
@@ -107,7 +107,7 @@ class OrderTest {
 
   @Test
   void whatStandsBehindAMissingMessageIsNeverApplied() {
-    Place leaders = placeAfter(placeAfter(Place.START, LEADER, 1), THIRD, 1);
+    ChangePosition leaders = placeAfter(placeAfter(ChangePosition.START, LEADER, 1), THIRD, 1);
     change(THIRD, 1);
     order(LEADER, leaders);
     assertThat(changes.applied).isEmpty();
@@ -119,7 +119,7 @@ class OrderTest {
   @Test
   void aNodeThatStaysStrayedSynchronisesAgain() {
     change(THIRD, 1);
-    order(LEADER, placeAfter(Place.START, LEADER, 1));
+    order(LEADER, placeAfter(ChangePosition.START, LEADER, 1));
     machine.tick(NOW);
     assertThat(machine.mode()).isEqualTo(Mode.SYNCED);
     machine.tick(new Now(1011, 1_000_001 + Changes.STRAYED_MILLIS));
@@ -130,7 +130,7 @@ class OrderTest {
   void anOwnChangeWithoutOrderIsSentAgainWhenTheNextRoundKnowsNothingOfIt() {
     machine.request(77, 7, NOTHING, NOW);
     change(SELF, 1);
-    changes.again = List.of(new Sent(77, 7, NOTHING));
+    changes.again = List.of(new SentRequest(77, 7, NOTHING));
     commands.clear();
     round(2);
     assertThat(told.unordered).containsExactly(77L);
@@ -163,7 +163,7 @@ class OrderTest {
     commands.clear();
     change(THIRD, 1);
     change(THIRD, 2);
-    Place second = place;
+    ChangePosition second = place;
     change(THIRD, 3);
     change(THIRD, 4);
     assertThat(orders()).as("of the first two; the others wait").hasSize(2);
@@ -172,12 +172,12 @@ class OrderTest {
     assertThat(orders()).hasSize(3).last().isEqualTo(place);
   }
 
-  private List<Place> orders() {
+  private List<ChangePosition> orders() {
     return commands.stream()
         .filter(Command.Multicast.class::isInstance)
         .flatMap(c -> EpochMessage.parse(((Command.Multicast) c).message()).stream())
         .filter(message -> message.kind() == Kind.ORDER)
-        .flatMap(message -> Place.parse(message.payload()).stream())
+        .flatMap(message -> ChangePosition.parse(message.payload()).stream())
         .toList();
   }
 
@@ -192,7 +192,7 @@ class OrderTest {
     public void refused(long id, Errno errno) {}
 
     @Override
-    public void unordered(Sent sent) {
+    public void unordered(SentRequest sent) {
       unordered.add(sent.id());
     }
 
@@ -204,7 +204,7 @@ class OrderTest {
 
   private static final class TestApplication extends QuietApplication {
     final List<String> applied = new ArrayList<>();
-    List<Sent> again = List.of();
+    List<SentRequest> again = List.of();
     Member leader = LEADER;
 
     @Override
@@ -214,7 +214,7 @@ class OrderTest {
     }
 
     @Override
-    public List<Sent> opened(byte[] payload) {
+    public List<SentRequest> opened(byte[] payload) {
       return again;
     }
 

@@ -5,6 +5,6 @@ public final class OrderWords {
   private OrderWords() {}
 
   public static String order(byte[] payload) {
-    return "ORDER up to change " + Place.parse(payload).orElseThrow().position();
+    return "ORDER up to change " + ChangePosition.parse(payload).orElseThrow().position();
   }
 }

@@ -24,7 +24,7 @@ abstract class QuietApplication implements Application {
   }
 
   @Override
-  public List<Sent> opened(byte[] payload) {
+  public List<SentRequest> opened(byte[] payload) {
     return List.of();
   }
 

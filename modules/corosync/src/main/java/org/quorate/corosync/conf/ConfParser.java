@@ -83,7 +83,7 @@ final class ConfParser {
   }
 
   private void line(int number, String line) {
-    String content = Blanks.strip(line);
+    String content = Whitespace.strip(line);
     int brace = content.indexOf('{');
     int colon = content.indexOf(':');
     if (content.isEmpty() || content.startsWith("#")) {
@@ -100,13 +100,13 @@ final class ConfParser {
   }
 
   private void open(int number, String line, String before, String after) {
-    if (!Blanks.strip(after).isEmpty()) {
+    if (!Whitespace.strip(after).isEmpty()) {
       throw broken(number, line, "nothing may follow '{' on its line");
     }
     if (open.size() > DEPTH_MAX) {
       throw broken(number, line, "sections are nested more than " + DEPTH_MAX + " deep");
     }
-    String name = Blanks.stripName(before);
+    String name = Whitespace.stripName(before);
     if (name.isEmpty()) {
       throw broken(number, line, "use 'name {'");
     }
@@ -115,8 +115,8 @@ final class ConfParser {
   }
 
   private void key(int number, String line, String before, String after) {
-    String name = Blanks.stripName(before);
-    String value = Blanks.strip(after);
+    String name = Whitespace.stripName(before);
+    String value = Whitespace.strip(after);
     String key = open.element().path() + name;
     if (!KEY.matcher(key).matches()) {
       throw broken(number, line, "'" + Quoted.of(key) + "' cannot be a key of Corosync's");
@@ -139,6 +139,6 @@ final class ConfParser {
   private static InvalidInput broken(int number, String line, String why) {
     return new InvalidInput(
         "corosync.conf line %d: '%s' is not understood: %s"
-            .formatted(number, Quoted.of(Blanks.strip(line)), why));
+            .formatted(number, Quoted.of(Whitespace.strip(line)), why));
   }
 }

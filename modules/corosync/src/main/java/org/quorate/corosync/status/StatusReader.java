@@ -53,9 +53,9 @@ public final class StatusReader {
       return "it is in no cluster; make one with 'pvecm create NAME' or join one with 'pvecm add"
           + " HOST'";
     }
-    return Outside.ofThisNode()
+    return IsolationReason.ofThisNode()
         .why()
-        .or(() -> LastWords.of(CorosyncLog.end()))
+        .or(() -> ExitLog.of(CorosyncLog.end()))
         .orElse(
             "start it with 'systemctl start corosync'; if it ends again, 'journalctl -u corosync'"
                 + " says why");

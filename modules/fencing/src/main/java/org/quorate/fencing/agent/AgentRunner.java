@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -61,7 +61,7 @@ public final class AgentRunner {
   private final Path agents;
   private final HelperPrograms helpers;
   private final AgentOptions options;
-  private final ReadyAgents readyAgents;
+  private final PrestartedAgents readyAgents;
   private final IpmiSessions sessions;
 
   /** Whether an agent's "off" is proof, by its program; judged anew when the file changed. */
@@ -85,7 +85,7 @@ public final class AgentRunner {
     this.agents = agents;
     this.helpers = new HelperPrograms(libexec, run);
     this.options = new AgentOptions(secrets, helpers);
-    this.readyAgents = new ReadyAgents(options, this::launch);
+    this.readyAgents = new PrestartedAgents(options, this::launch);
     this.sessions = new IpmiSessions(options);
   }
 
@@ -170,12 +170,12 @@ public final class AgentRunner {
       CompletableFuture<Void> cancelled) {
     long began = System.nanoTime();
     long deadline = began + timeout.toNanos();
-    AgentSaid said = AgentSaid.UNKNOWN;
+    AgentOutcome said = AgentOutcome.UNKNOWN;
     String detail;
     try {
       judge(device.agent(), timeout, process);
       said = hasSession(device) ? sessions.ask(device, action, deadline, cancelled) : said;
-      if (said != AgentSaid.UNKNOWN) {
+      if (said != AgentOutcome.UNKNOWN) {
         detail = "IPMI session: power is " + said.name().toLowerCase(Locale.ROOT);
         return new AgentResult(said, detail, Duration.ofNanos(System.nanoTime() - began));
       }
@@ -215,18 +215,18 @@ public final class AgentRunner {
   }
 
   /** An agent that says nothing at all is taken by its exit code; no other may say "off" so. */
-  private static AgentSaid meaning(FenceAction action, int exitCode, String output) {
+  private static AgentOutcome meaning(FenceAction action, int exitCode, String output) {
     return switch (action) {
-      case OFF -> exitCode == 0 ? AgentSaid.OFF : AgentSaid.UNKNOWN;
-      case ON -> exitCode == 0 ? AgentSaid.ON : AgentSaid.UNKNOWN;
+      case OFF -> exitCode == 0 ? AgentOutcome.OFF : AgentOutcome.UNKNOWN;
+      case ON -> exitCode == 0 ? AgentOutcome.ON : AgentOutcome.UNKNOWN;
       case STATUS ->
           switch (exitCode) {
-            case STATUS_ON -> AgentSaid.ON;
+            case STATUS_ON -> AgentOutcome.ON;
             case STATUS_OFF ->
                 output.isBlank() || SAID_OFF.matcher(output).find()
-                    ? AgentSaid.OFF
-                    : AgentSaid.UNKNOWN;
-            default -> AgentSaid.UNKNOWN;
+                    ? AgentOutcome.OFF
+                    : AgentOutcome.UNKNOWN;
+            default -> AgentOutcome.UNKNOWN;
           };
     };
   }
@@ -306,10 +306,10 @@ public final class AgentRunner {
     return process;
   }
 
-  private String message(AgentSaid said, String output, FenceSwitch device) {
+  private String message(AgentOutcome said, String output, FenceSwitch device) {
     String masked = options.masked(output, device);
     Optional<String> message =
-        said == AgentSaid.UNKNOWN
+        said == AgentOutcome.UNKNOWN
             ? helpers.missing(device).or(() -> AgentMessage.ofFailure(masked))
             : AgentMessage.ofSuccess(masked);
     return message.map(text -> ": " + text).orElse("");

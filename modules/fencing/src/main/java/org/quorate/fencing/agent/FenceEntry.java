@@ -65,7 +65,7 @@ public record FenceEntry(
 
   /** {@code key="value"} words, as a line of the file has them. */
   public static Map<String, String> options(String text) {
-    return FenceReader.options(FenceWords.split(text));
+    return FenceReader.options(FenceTokenizer.split(text));
   }
 
   /** The opposite of {@link #options(String)}. */
@@ -77,7 +77,7 @@ public record FenceEntry(
                 .append(words.isEmpty() ? "" : " ")
                 .append(key)
                 .append('=')
-                .append(FenceWords.quoted(value)));
+                .append(FenceTokenizer.quoted(value)));
     return words.toString();
   }
 

@@ -70,7 +70,7 @@ final class FenceReader {
     }
     Name name = nameIn(line);
     try {
-      List<String> words = FenceWords.split(line);
+      List<String> words = FenceTokenizer.split(line);
       switch (words.getFirst()) {
         case "device" -> device(name, words);
         case "connect" -> connect(number, name, words);

@@ -13,7 +13,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.config.Flag;
 
@@ -143,8 +143,9 @@ final class IpmiSession implements AutoCloseable {
    * @param deadlineNanos of {@link System#nanoTime}
    * @return unknown after any failure; the session is closed then
    */
-  synchronized AgentSaid ask(FenceAction action, long deadlineNanos) throws InterruptedException {
-    AgentSaid said = AgentSaid.UNKNOWN;
+  synchronized AgentOutcome ask(FenceAction action, long deadlineNanos)
+      throws InterruptedException {
+    AgentOutcome said = AgentOutcome.UNKNOWN;
     try {
       if (!loggedIn) {
         var old =
@@ -154,20 +155,20 @@ final class IpmiSession implements AutoCloseable {
       said =
           switch (action) {
             case STATUS -> status(deadlineNanos);
-            case OFF -> switchTo(AgentSaid.OFF, "off", deadlineNanos);
-            case ON -> switchTo(AgentSaid.ON, "on", deadlineNanos);
+            case OFF -> switchTo(AgentOutcome.OFF, "off", deadlineNanos);
+            case ON -> switchTo(AgentOutcome.ON, "on", deadlineNanos);
           };
       return said;
     } catch (IOException failed) {
       return said;
     } finally {
-      if (said == AgentSaid.UNKNOWN) {
+      if (said == AgentOutcome.UNKNOWN) {
         close();
       }
     }
   }
 
-  private AgentSaid switchTo(AgentSaid wanted, String word, long deadlineNanos)
+  private AgentOutcome switchTo(AgentOutcome wanted, String word, long deadlineNanos)
       throws IOException, InterruptedException {
     if (status(deadlineNanos) == wanted) {
       return wanted;
@@ -177,7 +178,7 @@ final class IpmiSession implements AutoCloseable {
       switching = true;
     }
     if (!answer(ANSWER_LIMIT, deadlineNanos).startsWith("Chassis Power Control:")) {
-      return AgentSaid.UNKNOWN;
+      return AgentOutcome.UNKNOWN;
     }
     switching = false;
     long began = System.nanoTime();
@@ -189,7 +190,7 @@ final class IpmiSession implements AutoCloseable {
     return wanted;
   }
 
-  private AgentSaid status(long deadlineNanos) throws IOException, InterruptedException {
+  private AgentOutcome status(long deadlineNanos) throws IOException, InterruptedException {
     if (deadlineNanos - System.nanoTime() <= 0) {
       throw new IOException("timed out");
     }
@@ -197,10 +198,10 @@ final class IpmiSession implements AutoCloseable {
     return power(answer(ANSWER_LIMIT, deadlineNanos));
   }
 
-  private static AgentSaid power(String line) throws IOException {
+  private static AgentOutcome power(String line) throws IOException {
     return switch (line) {
-      case "Chassis Power is on" -> AgentSaid.ON;
-      case "Chassis Power is off" -> AgentSaid.OFF;
+      case "Chassis Power is on" -> AgentOutcome.ON;
+      case "Chassis Power is off" -> AgentOutcome.OFF;
       default -> throw new IOException("no state of its power");
     };
   }

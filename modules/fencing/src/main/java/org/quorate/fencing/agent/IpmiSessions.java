@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.InvalidInput;
 import org.slf4j.Logger;
@@ -51,7 +51,7 @@ final class IpmiSessions {
    * As {@link IpmiSession#ask}. A lone question for the status begins none: it is a test of the
    * device, and the agent has to pass it.
    */
-  AgentSaid ask(
+  AgentOutcome ask(
       FenceSwitch device, FenceAction action, long deadlineNanos, CompletableFuture<Void> cancelled)
       throws InterruptedException {
     if (action == FenceAction.OFF) {
@@ -59,11 +59,11 @@ final class IpmiSessions {
     }
     IpmiSession session = open.get(device);
     if (session == null) {
-      return AgentSaid.UNKNOWN;
+      return AgentOutcome.UNKNOWN;
     }
     var unused = cancelled.whenComplete((nothing, why) -> session.close());
-    AgentSaid said = session.ask(action, deadlineNanos);
-    if (said == AgentSaid.UNKNOWN) {
+    AgentOutcome said = session.ask(action, deadlineNanos);
+    if (said == AgentOutcome.UNKNOWN) {
       session.awaitLogout();
     }
     return said;

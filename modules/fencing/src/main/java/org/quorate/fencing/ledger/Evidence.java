@@ -9,7 +9,7 @@ import org.quorate.model.NodeName;
  * @param by the node that observed it
  * @param detail a few words for the administrator: device, count, reason
  */
-public record Evidence(Kind kind, Moment at, NodeName by, String detail) {
+public record Evidence(Kind kind, Timestamp at, NodeName by, String detail) {
 
   /** What was observed; {@link #label} is the word in files and in the API. */
   public enum Kind {

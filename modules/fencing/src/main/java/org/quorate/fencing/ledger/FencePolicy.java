@@ -51,7 +51,7 @@ public record FencePolicy(
     return Math.max(view.delayMs(), settleMs(view.reach()));
   }
 
-  private long settleMs(Reach reach) {
+  private long settleMs(LinkReachability reach) {
     return switch (reach) {
       case NONE -> 0;
       case SOME -> returnMs;

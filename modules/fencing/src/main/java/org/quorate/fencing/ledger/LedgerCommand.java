@@ -7,7 +7,7 @@ public sealed interface LedgerCommand {
    * Run the device's agent; answer exactly once with {@link LedgerInput.AgentAnswered}.
    *
    * @param run unique within the ledger of one daemon's life
-   * @param timeoutMs the runner ends the agent then and answers {@link AgentSaid#UNKNOWN}
+   * @param timeoutMs the runner ends the agent then and answers {@link AgentOutcome#UNKNOWN}
    */
   record RunAgent(long run, String device, FenceAction action, long timeoutMs)
       implements LedgerCommand {}

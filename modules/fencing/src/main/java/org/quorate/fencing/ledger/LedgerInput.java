@@ -20,16 +20,22 @@ public sealed interface LedgerInput {
    * @param delayMs how long the node must be missing at least before it is fenced
    */
   record View(
-      boolean quorate, boolean member, boolean onDuty, boolean needed, Reach reach, long delayMs)
+      boolean quorate,
+      boolean member,
+      boolean onDuty,
+      boolean needed,
+      LinkReachability reach,
+      long delayMs)
       implements LedgerInput {
     /** Of a node without a delay. */
-    public View(boolean quorate, boolean member, boolean onDuty, boolean needed, Reach reach) {
+    public View(
+        boolean quorate, boolean member, boolean onDuty, boolean needed, LinkReachability reach) {
       this(quorate, member, onDuty, needed, reach, 0);
     }
 
     /** Of a node whose links nobody looked at. */
     public View(boolean quorate, boolean member, boolean onDuty, boolean needed) {
-      this(quorate, member, onDuty, needed, Reach.UNKNOWN);
+      this(quorate, member, onDuty, needed, LinkReachability.UNKNOWN);
     }
   }
 
@@ -52,7 +58,7 @@ public sealed interface LedgerInput {
    * @param run the number from {@link LedgerCommand.RunAgent}
    * @param detail for people: the agent's last line, never a secret
    */
-  record AgentAnswered(long run, AgentSaid said, String detail) implements LedgerInput {}
+  record AgentAnswered(long run, AgentOutcome said, String detail) implements LedgerInput {}
 
   /** The node's agent lock ran out (lifetime 120 s unrefreshed) and was taken by a survivor. */
   record LeaseExpired(String detail) implements LedgerInput {}

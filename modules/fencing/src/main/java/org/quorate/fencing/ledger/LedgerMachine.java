@@ -32,8 +32,8 @@ import org.quorate.model.NodeName;
  * | ProvenOff | Suspended | this node lost quorum: the node may return unseen                        |
  * </pre>
  *
- * A node is settled when the settle time is over, which depends on its {@link Reach}, and so is its
- * configured delay.
+ * A node is settled when the settle time is over, which depends on its {@link LinkReachability},
+ * and so is its configured delay.
  *
  * <p>A device is usable when it and all others of its priority are verified ({@link DeviceCheck}).
  * No other device is switched or counts as proof. Time that a run spends waiting for its device is
@@ -72,8 +72,8 @@ public final class LedgerMachine {
   }
 
   /** Never fails: every input is legal in every phase, and ignored where it means nothing. */
-  public Step step(Ledger ledger, LedgerInput input, Moment now) {
-    Turn turn = new Turn(self, policy, ledger, now);
+  public Step step(Ledger ledger, LedgerInput input, Timestamp now) {
+    LedgerStep turn = new LedgerStep(self, policy, ledger, now);
     boolean decides = true;
     switch (input) {
       case LedgerInput.View view -> turn.view = view;

@@ -50,5 +50,5 @@ public sealed interface Phase {
   }
 
   /** Its old instances can no longer write: locks may be broken, guests recovered. */
-  record ProvenOff(Proof proof, Moment at) implements Phase {}
+  record ProvenOff(Proof proof, Timestamp at) implements Phase {}
 }

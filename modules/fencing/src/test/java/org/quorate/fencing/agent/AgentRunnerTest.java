@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 
 /** Small scripts play agents: what they are given, and what is made of their end. */
@@ -41,7 +41,7 @@ class AgentRunnerTest {
   void optionsTravelOnStandardInputOnly() throws Exception {
     agent("fence_test", "cat > \"$0.in\"; echo $# args >> \"$0.in\"; exit 2");
     assertThat(run(device(Map.of("ip", "10.70.3.9", "password", "secret")), STATUS).said())
-        .isEqualTo(AgentSaid.OFF);
+        .isEqualTo(AgentOutcome.OFF);
     assertThat(Files.readString(directory.resolve("fence_test.in")).lines())
         .contains("ip=10.70.3.9", "password=secret", "action=status", "0 args");
   }
@@ -49,20 +49,20 @@ class AgentRunnerTest {
   @Test
   void exitCodesMeanWhatTheFenceAgentInterfaceSays() throws Exception {
     agent("fence_test", "exit 0");
-    assertThat(run(device(Map.of()), OFF).said()).isEqualTo(AgentSaid.OFF);
-    assertThat(run(device(Map.of()), STATUS).said()).isEqualTo(AgentSaid.ON);
+    assertThat(run(device(Map.of()), OFF).said()).isEqualTo(AgentOutcome.OFF);
+    assertThat(run(device(Map.of()), STATUS).said()).isEqualTo(AgentOutcome.ON);
     agent("fence_test", "exit 2");
-    assertThat(run(device(Map.of()), OFF).said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(run(device(Map.of()), OFF).said()).isEqualTo(AgentOutcome.UNKNOWN);
     agent("fence_test", "exit 1");
-    assertThat(run(device(Map.of()), STATUS).said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(run(device(Map.of()), STATUS).said()).isEqualTo(AgentOutcome.UNKNOWN);
   }
 
   @Test
   void whoEndsWithTwoForAnotherReasonDoesNotSayOff() throws Exception {
     agent("fence_test", "echo 'Status: OFF'; exit 2");
-    assertThat(run(device(Map.of()), STATUS).said()).isEqualTo(AgentSaid.OFF);
+    assertThat(run(device(Map.of()), STATUS).said()).isEqualTo(AgentOutcome.OFF);
     agent("fence_test", "echo 'usage: fence_test [-h]' >&2; exit 2");
-    assertThat(run(device(Map.of()), STATUS).said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(run(device(Map.of()), STATUS).said()).isEqualTo(AgentOutcome.UNKNOWN);
   }
 
   @Test
@@ -88,7 +88,7 @@ class AgentRunnerTest {
     assertThat(directory.resolve("fence_other.ran")).doesNotExist();
     agent("fence_good", metadata.formatted("0", "<action name=\"status\"/>"));
     assertThat(run(new FenceSwitch("test", "fence_good", Map.of(), 1), OFF).said())
-        .isEqualTo(AgentSaid.OFF);
+        .isEqualTo(AgentOutcome.OFF);
   }
 
   @Test
@@ -131,7 +131,7 @@ class AgentRunnerTest {
   void anAgentThatHangsIsKilledWithItsChildren() throws Exception {
     agent("fence_test", NO_METADATA + "sleep 600 & echo $! > \"$0.child\"; wait");
     AgentResult result = run(device(Map.of()), OFF, Duration.ofSeconds(2));
-    assertThat(result.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(result.said()).isEqualTo(AgentOutcome.UNKNOWN);
     long child = Long.parseLong(Files.readString(directory.resolve("fence_test.child")).strip());
     assertThat(
             ProcessHandle.of(child).filter(ProcessHandle::isAlive).isEmpty()
@@ -143,7 +143,7 @@ class AgentRunnerTest {
   void aFloodOfOutputNeitherBlocksNorFillsTheMemory() throws Exception {
     agent("fence_test", "head -c 5000000 /dev/zero | tr '\\0' x; exit 0");
     AgentResult result = run(device(Map.of()), OFF);
-    assertThat(result.said()).isEqualTo(AgentSaid.OFF);
+    assertThat(result.said()).isEqualTo(AgentOutcome.OFF);
     assertThat(result.detail().length()).isLessThan(200);
   }
 
@@ -155,7 +155,7 @@ class AgentRunnerTest {
     running.cancel();
     AgentResult end = ends.poll(5, TimeUnit.SECONDS);
     assertThat(end).isNotNull();
-    assertThat(end.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(end.said()).isEqualTo(AgentOutcome.UNKNOWN);
   }
 
   @Test
@@ -182,7 +182,7 @@ class AgentRunnerTest {
     runner.start(slow, OFF, LIMIT, ends::add);
     AgentResult end = ends.poll(20, TimeUnit.SECONDS);
     assertThat(end).isNotNull();
-    assertThat(end.said()).isEqualTo(AgentSaid.OFF);
+    assertThat(end.said()).isEqualTo(AgentOutcome.OFF);
     List<Path> told = files("*.told");
     assertThat(told).hasSize(1);
     assertThat(told.getFirst()).hasContent("action=status ip=10.70.3.9 action=off");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.testing.Suite;
 
@@ -89,7 +89,7 @@ class FenceIpmilanTest {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("sim.log").toFile())
             .start();
-    await().until(() -> run(FenceAction.STATUS).said() == AgentSaid.ON);
+    await().until(() -> run(FenceAction.STATUS).said() == AgentOutcome.ON);
   }
 
   @AfterEach
@@ -100,9 +100,9 @@ class FenceIpmilanTest {
   @Test
   void offIsReadBackTwice() throws Exception {
     powerWait = "1";
-    assertThat(run(FenceAction.OFF).said()).isEqualTo(AgentSaid.OFF);
-    assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentSaid.OFF);
-    assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentSaid.OFF);
+    assertThat(run(FenceAction.OFF).said()).isEqualTo(AgentOutcome.OFF);
+    assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentOutcome.OFF);
+    assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentOutcome.OFF);
     assertThat(directory.resolve("power")).hasContent("0\n");
   }
 
@@ -112,7 +112,7 @@ class FenceIpmilanTest {
         await()
             .atMost(Duration.ofMinutes(1))
             .until(() -> run(FenceAction.OFF), end -> end.detail().startsWith("IPMI session"));
-    assertThat(off.said()).isEqualTo(AgentSaid.OFF);
+    assertThat(off.said()).isEqualTo(AgentOutcome.OFF);
     assertThat(directory.resolve("power")).hasContent("0\n");
     List<ProcessHandle> sessions =
         ProcessHandle.current()
@@ -124,11 +124,11 @@ class FenceIpmilanTest {
         .noneMatch(one -> one.info().toString().contains("top-secret"));
 
     Files.writeString(directory.resolve("power"), "1\n");
-    assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentSaid.ON);
+    assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentOutcome.ON);
 
     sessions.forEach(ProcessHandle::destroyForcibly);
     AgentResult byAgent = run(FenceAction.OFF);
-    assertThat(byAgent.said()).isEqualTo(AgentSaid.OFF);
+    assertThat(byAgent.said()).isEqualTo(AgentOutcome.OFF);
     assertThat(directory.resolve("power")).hasContent("0\n");
   }
 
@@ -136,7 +136,7 @@ class FenceIpmilanTest {
   void noProcessShowsThePassword() throws Exception {
     Thread watcher = Thread.ofPlatform().daemon().start(this::collectArguments);
     for (int i = 0; i < 5; i++) {
-      assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentSaid.ON);
+      assertThat(run(FenceAction.STATUS).said()).isEqualTo(AgentOutcome.ON);
     }
     watcher.interrupt();
     watcher.join();
@@ -147,7 +147,7 @@ class FenceIpmilanTest {
   @Test
   void aWrongPasswordIsUnknownNotOff() throws Exception {
     AgentResult result = run(FenceAction.OFF, "wrong");
-    assertThat(result.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(result.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(directory.resolve("power")).hasContent("1\n");
   }
 

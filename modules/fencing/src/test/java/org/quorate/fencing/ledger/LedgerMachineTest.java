@@ -1,9 +1,9 @@
 package org.quorate.fencing.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.quorate.fencing.ledger.AgentSaid.OFF;
-import static org.quorate.fencing.ledger.AgentSaid.ON;
-import static org.quorate.fencing.ledger.AgentSaid.UNKNOWN;
+import static org.quorate.fencing.ledger.AgentOutcome.OFF;
+import static org.quorate.fencing.ledger.AgentOutcome.ON;
+import static org.quorate.fencing.ledger.AgentOutcome.UNKNOWN;
 import static org.quorate.fencing.ledger.Evidence.Kind.FENCE_AGENT_OFF;
 import static org.quorate.fencing.ledger.Evidence.Kind.FENCE_FAILED;
 import static org.quorate.fencing.ledger.Evidence.Kind.LEASE_EXPIRED;
@@ -37,14 +37,14 @@ class LedgerMachineTest {
   @Test
   void aNodeThatNoLinkReachesIsSwitchedOffAtOnce() {
     World world = new World().devices(BMC).member();
-    world.give(new LedgerInput.View(true, false, true, true, Reach.NONE)).after(0);
+    world.give(new LedgerInput.View(true, false, true, true, LinkReachability.NONE)).after(0);
     assertThat(world.ran()).isEqualTo("bmc:OFF");
   }
 
   @Test
   void aNodeWhoseCorosyncEndedInOrderHasTimeToStartItAgain() {
     World world = new World().devices(BMC).member();
-    world.give(new LedgerInput.View(true, false, true, true, Reach.SOME)).after(7_999);
+    world.give(new LedgerInput.View(true, false, true, true, LinkReachability.SOME)).after(7_999);
     assertThat(world.ran()).isEmpty();
     assertThat(world.ledger.wakeAtMs(World.POLICY)).isEqualTo(world.nowMs + 1);
     assertThat(world.after(1).ran()).isEqualTo("bmc:OFF");
@@ -52,7 +52,8 @@ class LedgerMachineTest {
 
   @Test
   void aNodeThatIsBackWithinItsDelayKeepsItsPower() {
-    LedgerInput.View lost = new LedgerInput.View(true, false, true, true, Reach.NONE, 4_000);
+    LedgerInput.View lost =
+        new LedgerInput.View(true, false, true, true, LinkReachability.NONE, 4_000);
     World world = new World().devices(BMC).member().give(lost).after(3_999);
     assertThat(world.ledger.wakeAtMs(World.POLICY)).isEqualTo(world.nowMs + 1);
     assertThat(world.member().give(lost).after(3_999).ran()).isEmpty();

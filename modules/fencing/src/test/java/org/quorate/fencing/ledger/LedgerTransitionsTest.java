@@ -65,7 +65,7 @@ class LedgerTransitionsTest {
               random.nextInt(3) == 0,
               random.nextInt(4) > 0,
               random.nextInt(5) > 0,
-              Reach.values()[random.nextInt(3)],
+              LinkReachability.values()[random.nextInt(3)],
               4_000L * random.nextInt(2));
       case 2 ->
           new LedgerInput.Devices(
@@ -96,10 +96,10 @@ class LedgerTransitionsTest {
           yield new LedgerInput.Tick();
         }
         int back = Math.min(random.nextInt(3), runs.size() - 1);
-        AgentSaid said = random.nextInt(6) == 0 ? AgentSaid.UNKNOWN : AgentSaid.OFF;
+        AgentOutcome said = random.nextInt(6) == 0 ? AgentOutcome.UNKNOWN : AgentOutcome.OFF;
         yield new LedgerInput.AgentAnswered(
             runs.get(runs.size() - 1 - back).run(),
-            random.nextInt(8) == 0 ? AgentSaid.ON : said,
+            random.nextInt(8) == 0 ? AgentOutcome.ON : said,
             "x");
       }
     };
@@ -115,7 +115,7 @@ class LedgerTransitionsTest {
     void check(World world, LedgerInput input, List<LedgerCommand> commands) {
       if (input instanceof LedgerInput.AgentAnswered answer && open.containsKey(answer.run())) {
         LedgerCommand.RunAgent run = open.remove(answer.run());
-        boolean off = answer.said() == AgentSaid.OFF;
+        boolean off = answer.said() == AgentOutcome.OFF;
         steps.merge(
             run.device(),
             1,

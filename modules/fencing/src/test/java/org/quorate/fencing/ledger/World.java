@@ -27,7 +27,7 @@ final class World {
 
   World give(LedgerInput input) {
     String before = phase();
-    LedgerMachine.Step step = machine.step(ledger, input, new Moment(nowMs, nowMs + 5_000_000));
+    LedgerMachine.Step step = machine.step(ledger, input, new Timestamp(nowMs, nowMs + 5_000_000));
     ledger = step.ledger();
     commands.addAll(step.commands());
     if (!before.equals(phase())) {
@@ -42,7 +42,7 @@ final class World {
   }
 
   /** Answers the latest run of that device. */
-  World answer(String device, AgentSaid said) {
+  World answer(String device, AgentOutcome said) {
     LedgerCommand.RunAgent latest =
         runs().stream()
             .filter(run -> run.device().equals(device))

@@ -39,14 +39,14 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.directory.DirectoryFiles;
-import org.quorate.storage.directory.Receiving;
+import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
@@ -110,7 +110,7 @@ public final class Backups {
     VmConfig config = lock(vmid);
     try {
       String name = freeName(files, wish.storage(), vmid, now);
-      try (Receiving archive = files.receive(Content.BACKUP, name);
+      try (PartialFile archive = files.receive(Content.BACKUP, name);
           FileChannel channel =
               FileChannel.open(archive.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
         progress.line("creating archive '" + archive.id() + "'");
@@ -127,7 +127,7 @@ public final class Backups {
         return archive.id();
       }
     } finally {
-      Whole.run(() -> unlock(vmid));
+      Uninterruptible.run(() -> unlock(vmid));
     }
   }
 
@@ -196,7 +196,7 @@ public final class Backups {
   private void save(VmId vmid, VmConfig config, Wish wish, Target target, Progress progress)
       throws IOException, InterruptedException {
     List<Disk> disks = disks(config, progress);
-    Map<String, Receiving> aside = new HashMap<>();
+    Map<String, PartialFile> aside = new HashMap<>();
     try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
       if (processes.find(vmid).isEmpty()) {
         for (Disk disk : disks) {
@@ -229,19 +229,19 @@ public final class Backups {
           }
         }
         // A fleecing image that lost a write may have supplied wrong blocks.
-        for (Receiving file : aside.values()) {
+        for (PartialFile file : aside.values()) {
           file.sync();
         }
       }
     } finally {
-      for (Receiving file : aside.values()) {
+      for (PartialFile file : aside.values()) {
         file.close();
       }
     }
   }
 
   private static SortedMap<String, PointInTimeView.Drive> drives(
-      List<Disk> disks, Map<String, Receiving> aside) {
+      List<Disk> disks, Map<String, PartialFile> aside) {
     SortedMap<String, PointInTimeView.Drive> drives = new TreeMap<>();
     for (Disk disk : disks) {
       if (disk.seen()) {
@@ -259,7 +259,7 @@ public final class Backups {
       VmId vmid,
       VmConfig config,
       List<Disk> disks,
-      Map<String, Receiving> aside,
+      Map<String, PartialFile> aside,
       Progress progress)
       throws IOException, InterruptedException {
     // EFI variables and TPM state are a few MiB and not attached as drives.
@@ -275,7 +275,7 @@ public final class Backups {
   }
 
   /** Copies a disk that a program has open, which writes nothing at the moment. */
-  private static void copy(Disk disk, Receiving to) throws IOException, InterruptedException {
+  private static void copy(Disk disk, PartialFile to) throws IOException, InterruptedException {
     if (disk.image().isLocal()) {
       try (InputStream in = Files.newInputStream(Path.of(disk.image().address()))) {
         in.transferTo(to.out());

@@ -20,7 +20,7 @@ import org.quorate.guest.process.TcpOptions;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -216,7 +216,7 @@ public final class Blocks {
   }
 
   /** Does something while the guest stands still, and none of its writes is under way. */
-  public void whileStill(Whole.Action work) throws IOException, InterruptedException {
+  public void whileStill(Uninterruptible.Action work) throws IOException, InterruptedException {
     Lock shared = pauseLock().readLock();
     shared.lock();
     try {
@@ -227,7 +227,7 @@ public final class Blocks {
   }
 
   /** Runs work that resumes the guest, or skips it while {@link #whileStill} needs the pause. */
-  public void unlessStill(Whole.Action work) throws IOException, InterruptedException {
+  public void unlessStill(Uninterruptible.Action work) throws IOException, InterruptedException {
     Lock exclusive = pauseLock().writeLock();
     if (exclusive.tryLock()) {
       try {
@@ -242,7 +242,7 @@ public final class Blocks {
     return PAUSE_LOCKS.computeIfAbsent(beside(STILL), guest -> new ReentrantReadWriteLock());
   }
 
-  private void pauseFor(Whole.Action work) throws IOException, InterruptedException {
+  private void pauseFor(Uninterruptible.Action work) throws IOException, InterruptedException {
     boolean runs = execute("query-status", Map.of()).path("running").asBoolean(false);
     try {
       if (runs) {
@@ -252,7 +252,7 @@ public final class Blocks {
       work.run();
     } finally {
       if (runs) {
-        Whole.run(this::endStill);
+        Uninterruptible.run(this::endStill);
       }
     }
   }

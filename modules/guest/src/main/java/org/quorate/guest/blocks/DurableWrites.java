@@ -12,7 +12,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.model.io.DurableFile;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * The proof that a copy's writes are durable. Open it before the first write; the copy counts only
@@ -157,7 +157,7 @@ public final class DurableWrites implements AutoCloseable {
       return;
     }
     try {
-      Whole.run(
+      Uninterruptible.run(
           () -> {
             open.force(true);
             syncDirectories();
@@ -201,7 +201,7 @@ public final class DurableWrites implements AutoCloseable {
           Map.of("device", name, "target", node, "sync", "none"),
           done -> {});
     } finally {
-      Whole.run(() -> release(blocks, node));
+      Uninterruptible.run(() -> release(blocks, node));
     }
   }
 

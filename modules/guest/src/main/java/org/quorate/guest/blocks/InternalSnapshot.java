@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.image.Image;
 
 /**
@@ -78,7 +78,7 @@ public final class InternalSnapshot implements Closeable {
             "--pid-file",
             StorageDaemon.pidFile(snapshot.directory).toString(),
             image.fileName());
-    Program.Result started = Whole.get(() -> Program.run(argv, Program.NO_LIMIT));
+    Program.Result started = Uninterruptible.get(() -> Program.run(argv, Program.NO_LIMIT));
     if (started.exitCode() != 0) {
       snapshot.close();
       throw new IOException(

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 
 /** Writes a disk into a file, as qcow2 whose clusters are compressed. */
 public final class PackedCopy {
@@ -67,7 +67,7 @@ public final class PackedCopy {
       // Writes the qcow2 tables and reports an error, which blockdev-del would drop.
       blocks.execute("blockdev-reopen", Map.of("options", List.of(target)));
     } finally {
-      Whole.run(() -> release(blocks));
+      Uninterruptible.run(() -> release(blocks));
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -186,7 +186,7 @@ public final class PointInTimeView implements AutoCloseable {
   @Override
   public void close() throws IOException {
     images.stopWatching();
-    Whole.run(() -> release(blocks));
+    Uninterruptible.run(() -> release(blocks));
   }
 
   /** Takes the place of {@link #close} when the guest's QEMU has ended. */

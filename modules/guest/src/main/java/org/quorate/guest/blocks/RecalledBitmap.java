@@ -7,10 +7,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeChanges;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 
 /**
  * A bitmap that ended with its QEMU, made again from what the storage knows. QEMU cannot be told
@@ -30,7 +30,7 @@ public record RecalledBitmap(Blocks blocks, String node, DiskSize size, Path scr
    *
    * @param changed asked when QEMU marks what changes; as {@link VolumeChanges#since}
    */
-  public void add(String name, Whole.Work<BitSet> changed)
+  public void add(String name, Uninterruptible.Work<BitSet> changed)
       throws IOException, InterruptedException {
     tidy();
     try {
@@ -68,7 +68,7 @@ public record RecalledBitmap(Blocks blocks, String node, DiskSize size, Path scr
   private void write(BitSet parts) throws IOException, InterruptedException {
     String file = scratch.toString();
     long part = VolumeChanges.PART_BYTES;
-    Programs.REAL.run(
+    ProgramRunner.REAL.run(
         List.of(
             "qemu-img",
             "create",
@@ -79,7 +79,7 @@ public record RecalledBitmap(Blocks blocks, String node, DiskSize size, Path scr
             "cluster_size=" + part,
             file,
             "" + size.bytes()));
-    Programs.REAL.run(
+    ProgramRunner.REAL.run(
         List.of("qemu-img", "bitmap", "--add", "-g", "" + Bitmaps.GRANULARITY, file, RECALLED));
     StringBuilder commands = new StringBuilder();
     for (int from = parts.nextSetBit(0); from >= 0; ) {

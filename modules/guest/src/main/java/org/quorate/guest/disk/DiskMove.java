@@ -24,7 +24,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -160,12 +160,12 @@ public final class DiskMove {
    * @param moved the configuration with the copy
    * @param stayed the one with the old volume
    */
-  Switchover run(Switchover from, VmConfig moved, Whole.Work<VmConfig> stayed) {
+  Switchover run(Switchover from, VmConfig moved, Uninterruptible.Work<VmConfig> stayed) {
     Switchover stage = from;
     while (!stage.over()) {
       Switchover now = stage;
       try {
-        stage = now.after(Whole.get(() -> carryOut(now, moved, stayed)));
+        stage = now.after(Uninterruptible.get(() -> carryOut(now, moved, stayed)));
       } catch (IOException unknown) {
         failed(String.valueOf(unknown.getMessage()));
         stage = now.after(Outcome.UNKNOWN);
@@ -178,7 +178,7 @@ public final class DiskMove {
     reason = reason.isEmpty() ? why : reason;
   }
 
-  private Outcome carryOut(Switchover stage, VmConfig moved, Whole.Work<VmConfig> stayed)
+  private Outcome carryOut(Switchover stage, VmConfig moved, Uninterruptible.Work<VmConfig> stayed)
       throws IOException, InterruptedException {
     switch (stage) {
       case NAME -> store.write(vmid, moved);
@@ -249,7 +249,7 @@ public final class DiskMove {
   /** Ends the copy. */
   private void giveUp() throws IOException {
     if (processes.find(vmid).isPresent()) {
-      Whole.run(
+      Uninterruptible.run(
           () -> {
             blocks.whileStill(() -> blocks.cancel(job));
             new ZeroFilter(blocks, job).remove();

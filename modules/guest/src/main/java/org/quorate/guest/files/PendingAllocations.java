@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -62,7 +62,7 @@ public final class PendingAllocations {
     StringBuilder text = new StringBuilder(making.whole() ? GUEST : DISKS);
     text.append(" " + making.vmid() + " " + making.subject() + "\n");
     making.disks().forEach(disk -> text.append(disk + "\n"));
-    Whole.run(() -> DurableFile.write(directory, name + ENDING, text.toString()));
+    Uninterruptible.run(() -> DurableFile.write(directory, name + ENDING, text.toString()));
   }
 
   /** Empty when there is none, or a file that says nothing. */

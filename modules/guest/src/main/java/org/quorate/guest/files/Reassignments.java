@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -49,7 +49,7 @@ public record Reassignments(Path directory) {
             "%s %s %s %s\n%s\n"
                 .formatted(note.giver(), note.from(), note.taker(), note.to(), note.value()));
     note.others().forEach(other -> text.append(other).append('\n'));
-    Whole.run(() -> DurableFile.write(directory, note.file(), text.toString()));
+    Uninterruptible.run(() -> DurableFile.write(directory, note.file(), text.toString()));
   }
 
   public void remove(Note note) throws IOException {

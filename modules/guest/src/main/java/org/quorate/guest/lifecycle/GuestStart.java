@@ -53,7 +53,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -455,7 +455,7 @@ public final class GuestStart {
 
   /** A start that failed leaves no QEMU behind. */
   public void undo(VmId vmid) throws IOException {
-    Whole.run(
+    Uninterruptible.run(
         () -> {
           if (processes.kill(vmid).isEmpty()) {
             cleanup.afterExit(vmid);

@@ -43,7 +43,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.local.LocalSocket;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -157,7 +157,7 @@ public final class Hibernation {
         }
       }
       // The memory is saved: who stops the task now comes too late, and no QEMU may stay behind.
-      Whole.run(() -> stop.stop(vmid, progress));
+      Uninterruptible.run(() -> stop.stop(vmid, progress));
     }
   }
 
@@ -258,7 +258,7 @@ public final class Hibernation {
 
   /** Lets a guest run whose memory was being written. */
   private void goOn(VmId vmid) throws IOException {
-    Whole.run(
+    Uninterruptible.run(
         () -> {
           try (QmpClient qmp = processes.qmp(vmid)) {
             SendingQemu qemu = new SendingQemu(qmp);

@@ -22,7 +22,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 
 /** Makes and removes tap interfaces. One {@code ip -batch} per guest, its commands on stdin. */
 public final class Taps {
@@ -45,7 +45,7 @@ public final class Taps {
   }
 
   /** Runs work while no other thread creates or moves an interface. */
-  public <T> T exclusively(Whole.Work<T> work) throws IOException, InterruptedException {
+  public <T> T exclusively(Uninterruptible.Work<T> work) throws IOException, InterruptedException {
     LOCK.lockInterruptibly();
     try {
       return work.run();

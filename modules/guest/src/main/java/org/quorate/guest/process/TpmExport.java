@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.image.Image;
 
@@ -100,7 +100,7 @@ final class TpmExport {
     if (Files.notExists(pid(file)) && Files.notExists(file)) {
       return;
     }
-    Whole.run(
+    Uninterruptible.run(
         () -> {
           if (tpm.isPresent()) {
             awaitEnd(tpm.get());

@@ -15,7 +15,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.io.DurableFile;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,7 +83,7 @@ public final class GuestFreeze {
    *
    * @param work must leave the guest's CPUs running, or the agent cannot thaw
    */
-  public void during(VmId vmid, VmConfig config, Progress progress, Whole.Action work)
+  public void during(VmId vmid, VmConfig config, Progress progress, Uninterruptible.Action work)
       throws IOException, InterruptedException {
     if (!isEnabled(config) || processes.find(vmid).isEmpty()) {
       work.run();
@@ -100,7 +100,7 @@ public final class GuestFreeze {
         freeze(vmid, progress);
         work.run();
       } finally {
-        Whole.run(() -> thawOrRetry(vmid, retrying, progress));
+        Uninterruptible.run(() -> thawOrRetry(vmid, retrying, progress));
       }
     }
   }

@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -80,7 +80,7 @@ public final class DiskRollback {
         snapshots.rollback(volume, name);
       }
       for (VolumeId volume : irreversible) {
-        Whole.run(() -> snapshots.rollback(volume, name));
+        Uninterruptible.run(() -> snapshots.rollback(volume, name));
         canReturn = false;
       }
     } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -111,7 +111,7 @@ public final class DiskRollback {
 
   private void undo(Progress progress) {
     try {
-      Whole.run(
+      Uninterruptible.run(
           () -> {
             for (VolumeId volume : reversible) {
               snapshots.rollback(volume, SAFETY);
@@ -128,7 +128,7 @@ public final class DiskRollback {
   /** A failure here does not change the outcome. */
   private void cleanUp(List<VolumeId> volumes, Progress progress) {
     try {
-      Whole.run(() -> deleteSafety(volumes));
+      Uninterruptible.run(() -> deleteSafety(volumes));
     } catch (IOException | InvalidInput stays) {
       progress.warn(
           "snapshot '" + SAFETY + "' stays until the next rollback: " + stays.getMessage());

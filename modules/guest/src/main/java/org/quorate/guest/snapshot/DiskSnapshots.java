@@ -21,7 +21,7 @@ import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.node.Storages;
@@ -270,7 +270,7 @@ public final class DiskSnapshots {
   }
 
   /** Snapshots inside a file are written by qemu-img, whose exit code does not cover its flush. */
-  private void durably(VolumeId volume, Whole.Action change)
+  private void durably(VolumeId volume, Uninterruptible.Action change)
       throws IOException, InterruptedException {
     if (!guestDisks.snapshots(volume).inside()) {
       change.run();

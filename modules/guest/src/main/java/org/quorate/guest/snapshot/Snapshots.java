@@ -29,7 +29,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -167,7 +167,7 @@ public final class Snapshots {
       kept = true;
     } finally {
       if (!kept) {
-        Whole.run(() -> disks.delete(vmid, volumes, name));
+        Uninterruptible.run(() -> disks.delete(vmid, volumes, name));
       }
     }
   }
@@ -360,7 +360,7 @@ public final class Snapshots {
     for (Map.Entry<String, VolumeId> disk : of.entrySet()) {
       SortedMap<String, VolumeId> one = new TreeMap<>(Map.ofEntries(disk));
       try {
-        Whole.run(() -> disks.delete(vmid, one, name));
+        Uninterruptible.run(() -> disks.delete(vmid, one, name));
       } catch (IOException | Refused | InvalidInput resists) {
         if (!force) {
           throw resists;

@@ -18,7 +18,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.QcowHeader;
@@ -176,7 +176,7 @@ public final class DiskCopy {
   public void deactivate(VolumeId volume) throws IOException {
     Optional<VmId> owner = volume.owner();
     if (owner.isPresent()) {
-      Whole.run(() -> activeVolumes.release(owner.get(), List.of(volume)));
+      Uninterruptible.run(() -> activeVolumes.release(owner.get(), List.of(volume)));
     }
   }
 

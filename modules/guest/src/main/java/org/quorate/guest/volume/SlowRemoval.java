@@ -3,7 +3,7 @@ package org.quorate.guest.volume;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
@@ -31,13 +31,14 @@ public final class SlowRemoval {
       storages.free(volume);
       return true;
     }
-    return Whole.get(
+    return Uninterruptible.get(
         Thread.ofPlatform().daemon(),
         () -> run(() -> storages.free(volume), () -> storages.find(volume).isEmpty(), PATIENCE));
   }
 
   /** Waits for the removal's end, or for the name to be gone once the patience is used up. */
-  static boolean run(Whole.Action removal, Whole.Work<Boolean> nameIsGone, Duration patience)
+  static boolean run(
+      Uninterruptible.Action removal, Uninterruptible.Work<Boolean> nameIsGone, Duration patience)
       throws IOException, InterruptedException {
     FutureTask<Boolean> task =
         new FutureTask<>(
@@ -56,6 +57,6 @@ public final class SlowRemoval {
         return false;
       }
     }
-    return Whole.resultOf(task);
+    return Uninterruptible.resultOf(task);
   }
 }

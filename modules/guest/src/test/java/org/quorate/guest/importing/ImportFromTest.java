@@ -32,7 +32,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.directory.Receiving;
+import org.quorate.storage.directory.PartialFile;
 
 /** New disks with {@code import-from}, and images that try to reach other files. */
 class ImportFromTest {
@@ -220,7 +220,7 @@ class ImportFromTest {
 
   private void assertUploadRefused(Content content, String name, Path file, String why)
       throws Exception {
-    try (Receiving upload =
+    try (PartialFile upload =
         node.wiring().storages.files(new StorageId("store")).receive(content, name)) {
       Files.copy(file, upload.out());
       assertThatThrownBy(upload::keep, name).hasMessageContaining(why);

@@ -22,7 +22,7 @@ import org.quorate.guest.ScriptedAgent;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.testing.Suite;
 
 /** A guest that was frozen for a copy is thawed, whatever goes wrong. */
@@ -54,7 +54,7 @@ class GuestFreezeTest {
     node.guests.stop(VM, true, Progress.SILENT);
   }
 
-  private void frozenFor(Duration timeout, Whole.Action work) throws Exception {
+  private void frozenFor(Duration timeout, Uninterruptible.Action work) throws Exception {
     var timeouts = new GuestFreeze.Timeouts(PATIENCE, timeout, Duration.ofMillis(50));
     new GuestFreeze(
             node.wiring().settings, node.wiring().runFiles, node.wiring().processes, timeouts)
@@ -68,7 +68,7 @@ class GuestFreezeTest {
 
   @Test
   void workThatFailsEndsWithAThaw() {
-    Whole.Action failing =
+    Uninterruptible.Action failing =
         () -> {
           assertThat(agent.frozen).isTrue();
           throw new IOException("disk full");

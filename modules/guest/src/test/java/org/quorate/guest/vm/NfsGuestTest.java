@@ -31,7 +31,7 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.nfs.NfsStorage;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
@@ -74,7 +74,7 @@ class NfsGuestTest extends ReplicatedGuest {
     Volume given = filer.give(raw.id(), new VmId(201));
     assertThat(filer.list()).containsExactly(grown, given);
 
-    Programs.REAL.run(
+    ProgramRunner.REAL.run(
         List.of(
             "qemu-img",
             "rebase",

@@ -3,12 +3,12 @@ package org.quorate.ha.crm;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.AnswerNeeded;
 import org.quorate.ha.Answers;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockAnswer;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Step;
-import org.quorate.ha.Unanswered;
 import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
@@ -86,7 +86,7 @@ public final class Crm {
       CrmMemory memory, CrmReading reading, Answers answers) {
     try {
       return new Crm(memory, reading, answers).round();
-    } catch (Unanswered unanswered) {
+    } catch (AnswerNeeded unanswered) {
       return new Step.Ask<>(unanswered.question());
     }
   }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.quorate.ha.Attendance;
 import org.quorate.ha.NodeReading;
+import org.quorate.ha.PresenceHistory;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
@@ -44,7 +44,7 @@ public record CrmReading(
     Set<NodeName> provenOff,
     PlacementReading placement,
     boolean shutdownRequested,
-    Attendance attendance) {
+    PresenceHistory attendance) {
 
   public CrmReading {
     nodes = List.copyOf(nodes);
@@ -84,6 +84,6 @@ public record CrmReading(
         provenOff,
         placement,
         shutdownRequested,
-        Attendance.UNKNOWN);
+        PresenceHistory.UNKNOWN);
   }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.placement.Ranking;
-import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.NodeAffinityRule;
@@ -33,7 +33,7 @@ public record NodeReasons(
   /** A phrase whose subject is the verdict's node. */
   public String of(ServiceId sid, ServiceRecord record, Ranking.Verdict verdict) {
     NodeName node = verdict.node();
-    ReplicaPlaces replicas = placement.replicas();
+    ReplicaPlacement replicas = placement.replicas();
     return switch (verdict.finding()) {
       case OFFLINE -> offline(node);
       case FORBIDDEN ->
@@ -86,7 +86,7 @@ public record NodeReasons(
 
   /** An addition about the replica on that node; the age of an incomplete one means nothing. */
   private String replica(ServiceId sid, NodeName node) {
-    ReplicaPlaces replicas = placement.replicas();
+    ReplicaPlacement replicas = placement.replicas();
     Optional<Long> minutes = replicas.minutes(sid, node);
     return replicas
         .replica(sid, node)

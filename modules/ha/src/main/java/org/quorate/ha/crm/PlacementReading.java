@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.ha.placement.NodeMemory;
-import org.quorate.ha.placement.ReplicaPlaces;
-import org.quorate.ha.placement.StartPlaces;
-import org.quorate.ha.placement.StoragePlaces;
+import org.quorate.ha.placement.ReplicaPlacement;
+import org.quorate.ha.placement.StartConstraints;
+import org.quorate.ha.placement.StorageConstraints;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.rules.GroupsFile;
@@ -43,10 +43,10 @@ public record PlacementReading(
     SchedulerSettings settings,
     Loads loads,
     Map<NodeName, String> versions,
-    ReplicaPlaces replicas,
+    ReplicaPlacement replicas,
     Sites sites,
-    StoragePlaces storages,
-    StartPlaces starts) {
+    StorageConstraints storages,
+    StartConstraints starts) {
 
   public PlacementReading {
     versions = Map.copyOf(versions);
@@ -67,10 +67,10 @@ public record PlacementReading(
         settings,
         loads,
         versions,
-        ReplicaPlaces.NONE,
+        ReplicaPlacement.NONE,
         Sites.NONE,
-        StoragePlaces.NONE,
-        StartPlaces.NONE);
+        StorageConstraints.NONE,
+        StartConstraints.NONE);
   }
 
   /** The rules with those of the groups, which these services belong to. */
@@ -104,13 +104,13 @@ public record PlacementReading(
   }
 
   /** The same with other replicas. */
-  public PlacementReading with(ReplicaPlaces other) {
+  public PlacementReading with(ReplicaPlacement other) {
     return new PlacementReading(
         rules, groups, digest, settings, loads, versions, other, sites, storages, starts);
   }
 
   /** The same with other knowledge of where guests can start. */
-  public PlacementReading with(StartPlaces other) {
+  public PlacementReading with(StartConstraints other) {
     return new PlacementReading(
         rules, groups, digest, settings, loads, versions, replicas, sites, storages, other);
   }

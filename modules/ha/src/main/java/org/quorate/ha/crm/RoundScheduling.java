@@ -13,7 +13,7 @@ import org.quorate.ha.HaEvent;
 import org.quorate.ha.placement.NodeSelection;
 import org.quorate.ha.placement.Preference;
 import org.quorate.ha.placement.Ranking;
-import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.scheduling.Occupancy;
@@ -158,7 +158,7 @@ final class RoundScheduling {
   /** Reports the replica that the service is about to be recovered from, and every newer one. */
   void reportReplica(ServiceId sid, NodeName chosen) {
     PlacementReading placement = round.reading.placement();
-    ReplicaPlaces replicas = placement.replicas();
+    ReplicaPlacement replicas = placement.replicas();
     if (replicas.replica(sid, chosen).isEmpty()) {
       return;
     }

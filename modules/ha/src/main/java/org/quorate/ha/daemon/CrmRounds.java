@@ -32,12 +32,12 @@ import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.files.Resources;
 import org.quorate.ha.files.StartReportJson;
-import org.quorate.ha.files.StorageAbsences;
+import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.files.TieFiles;
 import org.quorate.ha.locks.ClusterLocks;
-import org.quorate.ha.placement.HostTies;
-import org.quorate.ha.placement.ReplicaPlaces;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.placement.HostConstraints;
+import org.quorate.ha.placement.ReplicaPlacement;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.round.CrmLocks;
 import org.quorate.ha.round.LeaseRules;
 import org.quorate.ha.round.StatusRewriting;
@@ -49,9 +49,9 @@ import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.watch.Cluster;
+import org.quorate.ha.watch.Heartbeat;
 import org.quorate.ha.watch.Rounds;
-import org.quorate.ha.watch.SignOfLife;
-import org.quorate.ha.watchdog.Terms;
+import org.quorate.ha.watchdog.WatchdogSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
@@ -178,7 +178,7 @@ final class CrmRounds implements Rounds.Round {
       }
     }
     Resources resources = reader.read(HaFiles.RESOURCES, files::resources);
-    StartPlaces starts = starts(reader, resources, nodes);
+    StartConstraints starts = starts(reader, resources, nodes);
     if (resources != null) {
       resources.problems().forEach(problem -> once.warn(problem));
       resources.homeless().forEach(problem -> once.warn(problem));
@@ -214,13 +214,13 @@ final class CrmRounds implements Rounds.Round {
         watched.attendance(known));
   }
 
-  private StartPlaces starts(
+  private StartConstraints starts(
       Reader reader, @Nullable Resources resources, List<NodeReading> nodes) {
     List<NodeName> up = names(nodes);
     Map<ServiceId, ServiceConfig> services = resources == null ? Map.of() : resources.managed();
-    Map<ServiceId, HostTies> ties =
+    Map<ServiceId, HostConstraints> ties =
         reader.read("the guests' disks", () -> tieFiles.read(services, home -> !up.contains(home)));
-    return new StartPlaces(
+    return new StartConstraints(
         ties == null ? Map.of() : ties, StartReportJson.shown(up, node.cluster()::published));
   }
 
@@ -283,7 +283,8 @@ final class CrmRounds implements Rounds.Round {
   private void requireLease() throws IOException {
     OptionalLong began = node.locks().beganMs(LockName.MANAGER);
     long ageMs = node.monotonicMs().getAsLong() - began.orElse(0);
-    if (began.isEmpty() || !LeaseRules.isYoung(node.watchdog().terms().map(Terms::lease), ageMs)) {
+    if (began.isEmpty()
+        || !LeaseRules.isYoung(node.watchdog().terms().map(WatchdogSettings::lease), ageMs)) {
       throw new IOException("the manager's lock was refreshed too long ago");
     }
   }
@@ -301,7 +302,7 @@ final class CrmRounds implements Rounds.Round {
                         (settings == null ? SchedulerSettings.DEFAULTS : settings).effectiveMode(),
                         names(nodes)),
                     placementFiles.hasGroups() ? versions(nodes) : Map.of(),
-                    StorageAbsences.shown(names(nodes), node.cluster()::published),
+                    StorageOutages.shown(names(nodes), node.cluster()::published),
                     replicas(nodes)));
     if (placement == null) {
       return PlacementReading.none();
@@ -315,10 +316,10 @@ final class CrmRounds implements Rounds.Round {
    * A failover is decided on a fresh reading of the lost node's guests, and with the nodes' memory
    * in every scheduler mode.
    */
-  private ReplicaPlaces replicas(List<NodeReading> nodes) throws IOException {
+  private ReplicaPlacement replicas(List<NodeReading> nodes) throws IOException {
     List<NodeReading> down = nodes.stream().filter(other -> !other.up()).toList();
     down.forEach(lost -> replicaFiles.reread(lost.name()));
-    ReplicaPlaces replicas = replicaFiles.read();
+    ReplicaPlacement replicas = replicaFiles.read();
     return down.isEmpty() || replicas.guests().isEmpty()
         ? replicas
         : replicas.with(loads.read(SchedulerMode.STATIC, names(nodes)).memory());
@@ -351,7 +352,7 @@ final class CrmRounds implements Rounds.Round {
     if (rewriting.due(
         status.withTimestamp(0),
         now,
-        () -> node.cluster().show(SignOfLife.MANAGER, status.timestampSeconds()))) {
+        () -> node.cluster().show(Heartbeat.MANAGER, status.timestampSeconds()))) {
       rewriting.writing();
       node.files().write(status);
       rewriting.written(status.withTimestamp(0), now);

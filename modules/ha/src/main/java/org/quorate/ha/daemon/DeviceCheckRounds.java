@@ -16,7 +16,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.agent.SecretOption;
-import org.quorate.fencing.ledger.Moment;
+import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.fencing.CheckSchedule;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.FenceCheckFiles;
@@ -43,7 +43,7 @@ final class DeviceCheckRounds implements Rounds.Round {
   private final FenceControl control;
   private final Supplier<FenceStates> states;
   private final Supplier<@Nullable NodeName> master;
-  private final Supplier<Moment> clock;
+  private final Supplier<Timestamp> clock;
   private final Runnable checked;
   private final LogOnce once = new LogOnce(LOG);
 
@@ -66,7 +66,7 @@ final class DeviceCheckRounds implements Rounds.Round {
       FenceControl control,
       Supplier<FenceStates> states,
       Supplier<@Nullable NodeName> master,
-      Supplier<Moment> clock,
+      Supplier<Timestamp> clock,
       Runnable checked) {
     this.control = control;
     this.states = states;
@@ -96,7 +96,7 @@ final class DeviceCheckRounds implements Rounds.Round {
 
   private Duration look(ClusterInfo info, Set<NodeName> absent) throws IOException {
     FenceStates now = states.get();
-    Moment at = clock.get();
+    Timestamp at = clock.get();
     long nextMs = at.monotonicMs() + IDLE.toMillis();
     Map<Key, CheckSchedule> fresh = new HashMap<>();
     for (ClusterNode other : info.nodes()) {

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
-import org.quorate.fencing.ledger.Reach;
+import org.quorate.fencing.ledger.LinkReachability;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.model.NodeName;
 
@@ -32,7 +32,7 @@ final class FenceReadiness implements Rounds.Round {
   private final NodeName self;
   private final Supplier<Optional<ClusterInfo>> cluster;
   private final Supplier<@Nullable NodeName> master;
-  private final IntFunction<Reach> links;
+  private final IntFunction<LinkReachability> links;
   private final LongSupplier monotonicMs;
   private final Consumer<Set<NodeName>> expect;
 
@@ -48,7 +48,7 @@ final class FenceReadiness implements Rounds.Round {
       NodeName self,
       Supplier<Optional<ClusterInfo>> cluster,
       Supplier<@Nullable NodeName> master,
-      IntFunction<Reach> links,
+      IntFunction<LinkReachability> links,
       LongSupplier monotonicMs,
       Consumer<Set<NodeName>> expect) {
     this.self = self;
@@ -74,7 +74,7 @@ final class FenceReadiness implements Rounds.Round {
       if (!fencesFirst || other.name().equals(self)) {
         continue;
       }
-      if (other.member() && links.apply(other.nodeid()) != Reach.NONE) {
+      if (other.member() && links.apply(other.nodeid()) != LinkReachability.NONE) {
         silentSinceMs.remove(other.name());
       } else if (other.member()) {
         silentSinceMs.putIfAbsent(other.name(), nowMs);

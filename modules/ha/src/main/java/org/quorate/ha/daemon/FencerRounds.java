@@ -18,7 +18,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.Reach;
+import org.quorate.fencing.ledger.LinkReachability;
 import org.quorate.ha.LockName;
 import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.fencing.StorageFencing;
@@ -177,7 +177,8 @@ final class FencerRounds implements Rounds.Round {
     }
     boolean missing = false;
     for (ClusterNode other : info.get().nodes()) {
-      Reach reach = links.to(other.nodeid()); // of members too: the first question is slow
+      LinkReachability reach =
+          links.to(other.nodeid()); // of members too: the first question is slow
       if (other.member()) {
         told.remove(other.name());
         disks.remove(other.name());
@@ -193,9 +194,10 @@ final class FencerRounds implements Rounds.Round {
     return missing ? AGAIN : Duration.ofSeconds(10);
   }
 
-  private void readLoss(NodeName lost, Reach now) {
+  private void readLoss(NodeName lost, LinkReachability now) {
     Fencer.Told before = told.get(lost);
-    Reach reach = before == null || before.reach() == Reach.UNKNOWN ? now : before.reach();
+    LinkReachability reach =
+        before == null || before.reach() == LinkReachability.UNKNOWN ? now : before.reach();
     long beganMs = node.monotonicMs().getAsLong();
     if (before == null) {
       rereadChecks(lost);

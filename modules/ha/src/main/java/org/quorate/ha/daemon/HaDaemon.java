@@ -24,7 +24,7 @@ import org.quorate.fencing.watchdog.NoWatchdog;
 import org.quorate.fencing.watchdog.Watchdog;
 import org.quorate.fencing.watchdog.WatchdogDevice;
 import org.quorate.ha.HaEvent;
-import org.quorate.ha.explain.EventSentences;
+import org.quorate.ha.explain.DecisionText;
 import org.quorate.ha.fencing.driver.Agents;
 import org.quorate.ha.fencing.driver.HostPrograms;
 import org.quorate.ha.fencing.driver.StorageAgent;
@@ -173,7 +173,7 @@ public final class HaDaemon {
             id,
             (sid, why) ->
                 cluster.remember(
-                    HaEvent.of(EventSentences.GUEST_FAILED, "service", sid, "why", why),
+                    HaEvent.of(DecisionText.GUEST_FAILED, "service", sid, "why", why),
                     Instant.now().getEpochSecond()));
     return new HaNode(
         settings,

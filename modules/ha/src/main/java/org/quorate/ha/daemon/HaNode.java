@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
-import org.quorate.fencing.ledger.Moment;
+import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.LockName;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.fencing.driver.Agents;
@@ -77,7 +77,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
       Cluster cluster,
       LockStore lockStore,
       Guests guests,
-      HealthLooks.Look look,
+      ProbeRunner.Look look,
       Agents agents,
       WatchdogKeeper watchdog,
       GuestGuard guard,
@@ -116,13 +116,13 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             new OwnLedger(self, files, cluster, guard::stopAll, agents, HaNode::monotonicMs),
             HaNode::monotonicMs);
     this.crm = new CrmRounds(node, settings, this::leasesCount, this::wakeCrm);
-    Remedies remedies = new Remedies();
+    RemedyQueue remedies = new RemedyQueue();
     this.lrm = new LrmRounds(node, settings, guests, guard, readiness, remedies, this::wakeLrm);
     this.health =
         new HealthRounds(
             node,
             lrm::lastRound,
-            new HealthLooks(look, guests::isPaused, this::wakeHealth),
+            new ProbeRunner(look, guests::isPaused, this::wakeHealth),
             remedies,
             this::wakeLrm);
     this.healthRounds = new Rounds("health", settings.period(), health);
@@ -165,7 +165,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     this.guard = guard;
     this.peers = new ShutdownPeers(node);
     this.announcement = new Rounds("running", settings.period(), peers::announceRunning);
-    this.lostHolds = new Rounds("held", settings.period(), new LostHolds(node, settings.period()));
+    this.lostHolds =
+        new Rounds("held", settings.period(), new HeldStateRecovery(node, settings.period()));
     this.lossReads = new Rounds("losses", settings.period(), fencer::readLosses);
     this.storagePreparations =
         new Rounds("storage-fences", settings.period(), fencer::prepareStorages);
@@ -242,8 +243,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
         managerLease);
   }
 
-  private static Moment now() {
-    return new Moment(monotonicMs(), System.currentTimeMillis());
+  private static Timestamp now() {
+    return new Timestamp(monotonicMs(), System.currentTimeMillis());
   }
 
   /** The same for all processes since boot, and counting while the host sleeps. */

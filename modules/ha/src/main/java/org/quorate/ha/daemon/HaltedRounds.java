@@ -26,7 +26,7 @@ final class HaltedRounds implements Rounds.Round {
   private final Cluster cluster;
   private final Guests guests;
   private final Supplier<Set<ServiceId>> running;
-  private final Remedies remedies;
+  private final RemedyQueue remedies;
   private final Runnable wakeLrm;
 
   /** Guests whose restart was ordered in the last round. */
@@ -40,7 +40,7 @@ final class HaltedRounds implements Rounds.Round {
       Cluster cluster,
       Guests guests,
       Supplier<Set<ServiceId>> running,
-      Remedies remedies,
+      RemedyQueue remedies,
       Runnable wakeLrm) {
     this.self = self;
     this.cluster = cluster;
@@ -73,9 +73,9 @@ final class HaltedRounds implements Rounds.Round {
     }
     ordered.stream()
         .filter(sid -> !halted.contains(sid))
-        .forEach(sid -> remedies.withdraw(Remedies.Watch.HALTED, sid));
+        .forEach(sid -> remedies.withdraw(RemedyQueue.Watch.HALTED, sid));
     ordered = halted;
-    var unused = remedies.takeTaken(Remedies.Watch.HALTED);
+    var unused = remedies.takeTaken(RemedyQueue.Watch.HALTED);
     return PERIOD;
   }
 
@@ -90,7 +90,7 @@ final class HaltedRounds implements Rounds.Round {
         HaEvent.of("health_order", "service", sid, "order", "restart", "reason", reason),
         Instant.now().getEpochSecond());
     cluster.log(sid + " on " + self + " is restarted: " + reason);
-    remedies.give(Remedies.Watch.HALTED, sid, Remedy.RESTART);
+    remedies.give(RemedyQueue.Watch.HALTED, sid, Remedy.RESTART);
     wakeLrm.run();
   }
 }

@@ -13,7 +13,6 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.files.HealthJson;
-import org.quorate.ha.probe.Elsewhere;
 import org.quorate.ha.probe.Health;
 import org.quorate.ha.probe.HealthAction;
 import org.quorate.ha.probe.HealthCheck;
@@ -21,7 +20,8 @@ import org.quorate.ha.probe.HealthCommand;
 import org.quorate.ha.probe.HealthMemory;
 import org.quorate.ha.probe.HealthReading;
 import org.quorate.ha.probe.ProbesFile;
-import org.quorate.ha.probe.ShownHealth;
+import org.quorate.ha.probe.PublishedHealth;
+import org.quorate.ha.probe.RemoteActions;
 import org.quorate.ha.probe.SteadyServices;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.ha.watch.Rounds;
@@ -43,8 +43,8 @@ final class HealthRounds implements Rounds.Round {
 
   private final Node node;
   private final Supplier<Optional<LrmRounds.LastRound>> lrm;
-  private final HealthLooks looks;
-  private final Remedies remedies;
+  private final ProbeRunner looks;
+  private final RemedyQueue remedies;
   private final Runnable wakeLrm;
   private final LogOnce once = new LogOnce(LOG);
 
@@ -60,7 +60,7 @@ final class HealthRounds implements Rounds.Round {
   /** The machine's; replaced by each step. */
   private HealthMemory memory = HealthMemory.initial();
 
-  private final Elsewhere elsewhere = new Elsewhere();
+  private final RemoteActions elsewhere = new RemoteActions();
 
   /** Guests' states as last published. */
   private List<String> shown = List.of();
@@ -71,8 +71,8 @@ final class HealthRounds implements Rounds.Round {
   HealthRounds(
       Node node,
       Supplier<Optional<LrmRounds.LastRound>> lrm,
-      HealthLooks looks,
-      Remedies remedies,
+      ProbeRunner looks,
+      RemedyQueue remedies,
       Runnable wakeLrm) {
     this.node = node;
     this.lrm = lrm;
@@ -106,7 +106,7 @@ final class HealthRounds implements Rounds.Round {
             probes.checks(),
             node.quorate() && node.synced() ? steady() : Map.of(),
             looks.takeAnswers(),
-            remedies.takeTaken(Remedies.Watch.HEALTH),
+            remedies.takeTaken(RemedyQueue.Watch.HEALTH),
             anySilent() ? elsewhere(info.get(), now) : List.of());
     Health.Stepped stepped = Health.step(memory, reading, now);
     memory = stepped.memory();
@@ -139,13 +139,13 @@ final class HealthRounds implements Rounds.Round {
   private void takeOver(long now) {
     HealthJson.Shown own = published(node.self());
     Map<ServiceId, Probe> answered = new TreeMap<>();
-    for (ShownHealth guest : own.guests()) {
+    for (PublishedHealth guest : own.guests()) {
       HealthCheck check = probes.checks().get(guest.sid());
       if (check != null && guest.answered() && guest.check().equals(check.probe().text())) {
         answered.put(guest.sid(), check.probe());
       }
     }
-    memory = HealthMemory.of(answered, Elsewhere.actions(own.actions(), now), now);
+    memory = HealthMemory.of(answered, RemoteActions.actions(own.actions(), now), now);
   }
 
   private HealthJson.Shown published(NodeName from) {
@@ -174,14 +174,15 @@ final class HealthRounds implements Rounds.Round {
     switch (command) {
       case HealthCommand.Look(var check) -> looks.begin(check);
       case HealthCommand.Apply(ServiceId sid, var remedy, String reason) -> {
-        remedies.give(Remedies.Watch.HEALTH, sid, remedy);
+        remedies.give(RemedyQueue.Watch.HEALTH, sid, remedy);
         report(
             HaEvent.of("health_order", "service", sid, "order", remedy.text(), "reason", reason),
             "%s on %s is unhealthy, %s ordered: %s"
                 .formatted(sid, node.self(), remedy.text(), reason));
         wakeLrm.run();
       }
-      case HealthCommand.Withdraw(ServiceId sid) -> remedies.withdraw(Remedies.Watch.HEALTH, sid);
+      case HealthCommand.Withdraw(ServiceId sid) ->
+          remedies.withdraw(RemedyQueue.Watch.HEALTH, sid);
       case HealthCommand.Tell(ServiceId sid, String sentence) ->
           report(
               HaEvent.of("health_brake", "service", sid, "text", sentence),
@@ -197,7 +198,7 @@ final class HealthRounds implements Rounds.Round {
 
   /** Changes at once, for the brake of the others; all else now and then. */
   private void show(long now) {
-    Map<ServiceId, ShownHealth.Failure> failed = looks.failed();
+    Map<ServiceId, PublishedHealth.Failure> failed = looks.failed();
     List<String> states = new ArrayList<>();
     new TreeMap<>(memory.guests())
         .forEach(

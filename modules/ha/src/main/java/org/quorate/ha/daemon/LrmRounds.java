@@ -40,8 +40,8 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.watch.Heartbeat;
 import org.quorate.ha.watch.Rounds;
-import org.quorate.ha.watch.SignOfLife;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -92,7 +92,7 @@ final class LrmRounds implements Rounds.Round {
   /** Whether an earlier process's jobs and results were taken over: once a process. */
   private boolean tookOver;
 
-  private final Remedies remedies;
+  private final RemedyQueue remedies;
 
   /** For the health of guests; replaced by each round in which the machine has decided. */
   private volatile @Nullable LastRound lastRound;
@@ -106,7 +106,7 @@ final class LrmRounds implements Rounds.Round {
       Guests guests,
       GuestGuard guard,
       Readiness readiness,
-      Remedies remedies,
+      RemedyQueue remedies,
       Runnable wake) {
     this.node = node;
     this.settings = settings;
@@ -396,7 +396,7 @@ final class LrmRounds implements Rounds.Round {
     if (!rewriting.due(
         undated(status),
         now,
-        () -> node.cluster().show(SignOfLife.AGENT, status.timestampSeconds()))) {
+        () -> node.cluster().show(Heartbeat.AGENT, status.timestampSeconds()))) {
       written();
       return;
     }

@@ -8,7 +8,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.fencing.lease.Lease;
 import org.quorate.ha.round.LeaseRules;
 import org.quorate.ha.status.LrmStatus;
-import org.quorate.ha.watchdog.Terms;
+import org.quorate.ha.watchdog.WatchdogSettings;
 import org.quorate.ha.watchdog.WatchdogState;
 
 /**
@@ -68,7 +68,7 @@ final class OwnLease {
       return; // what was chosen before stays in force, and promised
     }
     chosen = now;
-    Optional<Lease> inForce = node.watchdog().terms().map(Terms::lease);
+    Optional<Lease> inForce = node.watchdog().terms().map(WatchdogSettings::lease);
     if (LeaseRules.countsAtOnce(inForce, now.terms().lease(), now.choice().promiseMs())) {
       node.watchdog().adopt(now.terms());
     }

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.fencing.ledger.Evidence;
-import org.quorate.fencing.ledger.Moment;
+import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.fencing.driver.Agents;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
@@ -106,7 +106,10 @@ final class OwnLedger {
     long now = Instant.now().toEpochMilli();
     Evidence back =
         new Evidence(
-            Evidence.Kind.RETURNED, new Moment(0, now), self, "this node is back and has quorum");
+            Evidence.Kind.RETURNED,
+            new Timestamp(0, now),
+            self,
+            "this node is back and has quorum");
     LedgerFile after = file.closed(List.of(back));
     if (!after.equals(file)) {
       files.write(after);

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.Proof;
 import org.quorate.ha.fencing.device.FenceControl;
@@ -144,7 +144,7 @@ final class PowerOnRounds implements Rounds.Round {
     int count = failures.getOrDefault(node, new Failures(0, 0)).count() + 1;
     failures.put(node, new Failures(count, System.nanoTime() + RETRY.toNanos()));
     for (NodePower.Answer answer : answers) {
-      if (answer.result().said() != AgentSaid.ON) {
+      if (answer.result().said() != AgentOutcome.ON) {
         log.accept(
             "cannot power %s on after fencing (attempt %d of %d): '%s' failed: %s"
                 .formatted(

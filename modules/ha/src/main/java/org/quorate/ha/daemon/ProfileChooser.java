@@ -21,8 +21,8 @@ import org.quorate.ha.profile.ProfileChoice;
 import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.profile.RingFacts;
 import org.quorate.ha.watchdog.Protection;
-import org.quorate.ha.watchdog.Terms;
 import org.quorate.ha.watchdog.WatchdogKeeper;
+import org.quorate.ha.watchdog.WatchdogSettings;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.slf4j.Logger;
@@ -47,7 +47,7 @@ final class ProfileChooser {
    *
    * @param leasesCount a node's promise may be believed in this cluster
    */
-  record Chosen(ProfileChoice choice, Terms terms, boolean leasesCount) {}
+  record Chosen(ProfileChoice choice, WatchdogSettings terms, boolean leasesCount) {}
 
   ProfileChooser(HaFiles files, NodeName self, HaSettings host, WatchdogKeeper watchdog) {
     this.files = files;
@@ -84,7 +84,8 @@ final class ProfileChooser {
     say(choice);
     return new Chosen(
         choice,
-        new Terms(driver, settings.watchdogSeconds(), choice.lease(), choice.guestsFirst()),
+        new WatchdogSettings(
+            driver, settings.watchdogSeconds(), choice.lease(), choice.guestsFirst()),
         foreign.isEmpty() && ring.majorityVotes());
   }
 

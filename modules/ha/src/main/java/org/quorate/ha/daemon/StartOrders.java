@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.ParsedOnce;
+import org.quorate.ha.files.ParseCache;
 import org.quorate.ha.files.WaitsJson;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.order.OrderRule;
@@ -23,7 +23,7 @@ import org.quorate.ha.readiness.Readiness;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
-import org.quorate.ha.watch.SignOfLife;
+import org.quorate.ha.watch.Heartbeat;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
@@ -44,7 +44,7 @@ final class StartOrders {
   private final Readiness readiness;
   private final Runnable wake;
   private final LogOnce once = new LogOnce(LOG);
-  private final ParsedOnce<String, OrderFile> parsed = new ParsedOnce<>();
+  private final ParseCache<String, OrderFile> parsed = new ParseCache<>();
 
   /** Looks under way; each thread removes its own. */
   private final Set<Look> looking = ConcurrentHashMap.newKeySet();
@@ -181,9 +181,9 @@ final class StartOrders {
     return status.map(
         told ->
             new StartOrder.Word(
-                SignOfLife.latest(
+                Heartbeat.latest(
                     told.timestampSeconds(),
-                    node.cluster().published(other, SignOfLife.AGENT.key())),
+                    node.cluster().published(other, Heartbeat.AGENT.key())),
                 told.ready()));
   }
 

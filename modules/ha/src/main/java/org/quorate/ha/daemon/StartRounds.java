@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.NodeReading;
-import org.quorate.ha.explain.EventSentences;
+import org.quorate.ha.explain.DecisionText;
 import org.quorate.ha.files.StartReportJson;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.lrm.LrmMemory;
@@ -121,7 +121,7 @@ final class StartRounds implements Rounds.Round {
     String why = "cannot start on " + node.self() + " and waits: " + obstacle;
     node.cluster()
         .remember(
-            HaEvent.of(EventSentences.GUEST_FAILED, "service", sid, "why", why),
+            HaEvent.of(DecisionText.GUEST_FAILED, "service", sid, "why", why),
             Instant.now().getEpochSecond());
     node.cluster().log(sid + " " + why);
   }

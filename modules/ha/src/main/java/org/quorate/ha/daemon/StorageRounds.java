@@ -14,7 +14,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.PlacementFiles;
-import org.quorate.ha.files.StorageAbsences;
+import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.ha.storage.ImpairedServices;
@@ -45,7 +45,7 @@ final class StorageRounds implements Rounds.Round {
   private final Node node;
   private final Look look;
   private final Supplier<Optional<LrmRounds.LastRound>> lrm;
-  private final Remedies remedies;
+  private final RemedyQueue remedies;
   private final Runnable wakeLrm;
   private final PlacementFiles placementFiles;
   private final LogOnce once = new LogOnce(LOG);
@@ -63,7 +63,7 @@ final class StorageRounds implements Rounds.Round {
       Node node,
       Look look,
       Supplier<Optional<LrmRounds.LastRound>> lrm,
-      Remedies remedies,
+      RemedyQueue remedies,
       Runnable wakeLrm) {
     this.node = node;
     this.look = look;
@@ -95,7 +95,7 @@ final class StorageRounds implements Rounds.Round {
         StorageWatch.step(
             memory,
             impaired,
-            remedies.takeTaken(Remedies.Watch.STORAGES),
+            remedies.takeTaken(RemedyQueue.Watch.STORAGES),
             node.monotonicMs().getAsLong());
     memory = stepped.memory();
     stepped.commands().forEach(this::carryOut);
@@ -108,7 +108,7 @@ final class StorageRounds implements Rounds.Round {
         && now - shownMs < (away.isEmpty() ? SHOWN_AGAIN_MS : AWAY_AGAIN_MS)) {
       return;
     }
-    if (node.cluster().publish(StorageAbsences.KEY, new StorageAbsences(away).text())) {
+    if (node.cluster().publish(StorageOutages.KEY, new StorageOutages(away).text())) {
       shown = Set.copyOf(away.keySet());
       shownMs = now;
     }
@@ -121,7 +121,7 @@ final class StorageRounds implements Rounds.Round {
     }
     List<NodeName> members =
         info.nodes().stream().filter(ClusterNode::member).map(ClusterNode::name).toList();
-    Map<NodeName, StorageAbsences> told = StorageAbsences.shown(members, node.cluster()::published);
+    Map<NodeName, StorageOutages> told = StorageOutages.shown(members, node.cluster()::published);
     PlacementReading placement =
         placementFiles.read(
             SchedulerSettings.DEFAULTS, PlacementReading.Loads.none(), Map.of(), told);
@@ -131,14 +131,14 @@ final class StorageRounds implements Rounds.Round {
   private void carryOut(StorageWatch.Command command) {
     switch (command) {
       case StorageWatch.Command.Relocate(ServiceId sid, String reason) -> {
-        remedies.give(Remedies.Watch.STORAGES, sid, Remedy.RELOCATE);
+        remedies.give(RemedyQueue.Watch.STORAGES, sid, Remedy.RELOCATE);
         report(
             HaEvent.of("health_order", "service", sid, "order", "relocate", "reason", reason),
             "%s is relocated from %s: %s".formatted(sid, node.self(), reason));
         wakeLrm.run();
       }
       case StorageWatch.Command.Withdraw(ServiceId sid) ->
-          remedies.withdraw(Remedies.Watch.STORAGES, sid);
+          remedies.withdraw(RemedyQueue.Watch.STORAGES, sid);
       case StorageWatch.Command.Tell(ServiceId sid, String sentence) ->
           report(
               HaEvent.of("health_brake", "service", sid, "text", sentence),

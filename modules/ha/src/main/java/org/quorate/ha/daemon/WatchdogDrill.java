@@ -11,7 +11,7 @@ import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.shutdown.ShutdownView;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watchdog.DrillRequests;
-import org.quorate.ha.watchdog.Terms;
+import org.quorate.ha.watchdog.WatchdogSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,7 +91,7 @@ final class WatchdogDrill implements Rounds.Round {
 
   private Optional<String> obstacle() throws IOException {
     String self = "node '" + node.self() + "'";
-    Optional<String> driver = node.watchdog().terms().map(Terms::driver);
+    Optional<String> driver = node.watchdog().terms().map(WatchdogSettings::driver);
     Optional<ShutdownView> view = peers.view().filter(ShutdownView::quorate);
     if (failedAtMs.isPresent()) {
       return Optional.of("a drill is already running on " + self);

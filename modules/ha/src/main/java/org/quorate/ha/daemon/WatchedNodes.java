@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.ha.Attendance;
 import org.quorate.ha.LockName;
 import org.quorate.ha.NodeReading;
+import org.quorate.ha.PresenceHistory;
 import org.quorate.ha.round.NodeWatch;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
@@ -48,7 +48,7 @@ final class WatchedNodes implements Rounds.Round {
   private volatile @Nullable Statuses statuses;
 
   /** Of the last observation; null when there was none, or it failed. */
-  private volatile @Nullable Attendance attendance;
+  private volatile @Nullable PresenceHistory attendance;
 
   /** As last told; empty while the cluster file system is away. */
   private Optional<View> last = Optional.empty();
@@ -85,16 +85,16 @@ final class WatchedNodes implements Rounds.Round {
   }
 
   /** Without an observation, nothing has changed since that status was written. */
-  Attendance attendance(ManagerStatus status) {
-    Attendance observed = attendance;
-    return observed == null ? new Attendance(Map.of(), status.unresponsive()) : observed;
+  PresenceHistory attendance(ManagerStatus status) {
+    PresenceHistory observed = attendance;
+    return observed == null ? new PresenceHistory(Map.of(), status.unresponsive()) : observed;
   }
 
   @Override
   public Duration run() {
-    Attendance before = attendance;
+    PresenceHistory before = attendance;
     try {
-      Attendance now = observe();
+      PresenceHistory now = observe();
       attendance = now;
       if (now != null
           && !now.unresponsive().equals(before == null ? Set.of() : before.unresponsive())) {
@@ -108,7 +108,7 @@ final class WatchedNodes implements Rounds.Round {
     return PERIOD;
   }
 
-  private @Nullable Attendance observe() throws IOException {
+  private @Nullable PresenceHistory observe() throws IOException {
     long view = view();
     ClusterInfo info =
         node.cluster().info().filter(now -> now.clustered() && now.quorate()).orElse(null);

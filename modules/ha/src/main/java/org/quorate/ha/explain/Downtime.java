@@ -1,7 +1,7 @@
 package org.quorate.ha.explain;
 
 import java.util.Optional;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -34,7 +34,7 @@ public record Downtime(String state, String why) {
       ServiceId sid,
       ServiceRecord record,
       ServiceConfig config,
-      StartPlaces starts,
+      StartConstraints starts,
       Observed observed) {
     NodeName node = record.node();
     if (config.requested() != RequestedState.STARTED) {
@@ -71,7 +71,7 @@ public record Downtime(String state, String why) {
   }
 
   private static Optional<Downtime> notRunning(
-      ServiceId sid, ServiceRecord record, StartPlaces starts, Observed observed) {
+      ServiceId sid, ServiceRecord record, StartConstraints starts, Observed observed) {
     NodeName node = record.node();
     Optional<String> awaited = starts.awaited(sid, node);
     if (awaited.isPresent()) {

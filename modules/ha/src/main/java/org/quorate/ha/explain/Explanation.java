@@ -23,12 +23,12 @@ public record Explanation(
     @Nullable NodeName node,
     String state,
     List<String> because,
-    List<NodeSentences.Line> nodes,
+    List<NodeText.Line> nodes,
     List<String> rules,
     List<String> probe,
     List<String> waitsFor,
     List<String> next,
-    List<Past> past) {
+    List<PastDecision> past) {
   public Explanation {
     because = List.copyOf(because);
     nodes = List.copyOf(nodes);

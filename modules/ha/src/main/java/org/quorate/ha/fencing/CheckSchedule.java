@@ -2,7 +2,7 @@ package org.quorate.ha.fencing;
 
 import java.util.OptionalLong;
 import org.quorate.fencing.ledger.DeviceCheck;
-import org.quorate.fencing.ledger.Moment;
+import org.quorate.fencing.ledger.Timestamp;
 
 /**
  * When this node checks one switch of another node. All nodes see that a check is needed and take
@@ -26,7 +26,7 @@ public record CheckSchedule(
   }
 
   /** After another look at the switch. */
-  public CheckSchedule seen(String newOccasion, DeviceCheck newRecord, Moment now) {
+  public CheckSchedule seen(String newOccasion, DeviceCheck newRecord, Timestamp now) {
     OptionalLong since = newRecord.equals(record) ? neededSinceMs : OptionalLong.empty();
     boolean due = now.monotonicMs() >= notBeforeMs && newRecord.isDue(now.wallMs());
     if (since.isEmpty() && (due || !newOccasion.equals(occasion))) {
@@ -47,7 +47,7 @@ public record CheckSchedule(
   }
 
   /** After this node has started the check. */
-  public CheckSchedule started(Moment now) {
+  public CheckSchedule started(Timestamp now) {
     return new CheckSchedule(
         occasion, record, OptionalLong.empty(), now.monotonicMs() + DeviceCheck.RETRY_MS);
   }

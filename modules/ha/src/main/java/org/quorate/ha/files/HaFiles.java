@@ -61,10 +61,10 @@ public final class HaFiles {
 
   private final Tree tree;
   private final boolean besideProxmoxVe;
-  private final ParsedOnce<String, ManagerStatus> managerStatus = new ParsedOnce<>();
-  private final ParsedOnce<ResourcesText, Resources> resources = new ParsedOnce<>();
-  private final ParsedOnce<String, ProbesFile> probes = new ParsedOnce<>();
-  private final Map<NodeName, ParsedOnce<String, LrmStatus>> lrmStatuses =
+  private final ParseCache<String, ManagerStatus> managerStatus = new ParseCache<>();
+  private final ParseCache<ResourcesText, Resources> resources = new ParseCache<>();
+  private final ParseCache<String, ProbesFile> probes = new ParseCache<>();
+  private final Map<NodeName, ParseCache<String, LrmStatus>> lrmStatuses =
       new ConcurrentHashMap<>();
 
   public HaFiles(Tree tree) {
@@ -108,7 +108,7 @@ public final class HaFiles {
         .map(
             text ->
                 lrmStatuses
-                    .computeIfAbsent(node, same -> new ParsedOnce<>())
+                    .computeIfAbsent(node, same -> new ParseCache<>())
                     .of(text, StatusJson::lrm));
   }
 

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.ha.lrm.Remedy;
-import org.quorate.ha.probe.Elsewhere.PastAction;
 import org.quorate.ha.probe.GuestHealth;
 import org.quorate.ha.probe.Health;
 import org.quorate.ha.probe.HealthAction;
 import org.quorate.ha.probe.HealthMemory;
 import org.quorate.ha.probe.HealthState;
-import org.quorate.ha.probe.ShownHealth;
+import org.quorate.ha.probe.PublishedHealth;
+import org.quorate.ha.probe.RemoteActions.PastAction;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
 import tools.jackson.databind.JsonNode;
@@ -40,7 +40,7 @@ public final class HealthJson {
   private HealthJson() {}
 
   /** All that a node shows. */
-  public record Shown(List<ShownHealth> guests, List<PastAction> actions) {
+  public record Shown(List<PublishedHealth> guests, List<PastAction> actions) {
     public static final Shown NOTHING = new Shown(List.of(), List.of());
 
     public Shown {
@@ -57,7 +57,7 @@ public final class HealthJson {
    */
   public static String text(
       HealthMemory memory,
-      Map<ServiceId, ShownHealth.Failure> failed,
+      Map<ServiceId, PublishedHealth.Failure> failed,
       long nowMs,
       long wallSeconds) {
     String all = text(memory, failed, nowMs, wallSeconds, true);
@@ -66,7 +66,7 @@ public final class HealthJson {
 
   private static String text(
       HealthMemory memory,
-      Map<ServiceId, ShownHealth.Failure> failed,
+      Map<ServiceId, PublishedHealth.Failure> failed,
       long nowMs,
       long wallSeconds,
       boolean withHealthy) {
@@ -97,7 +97,7 @@ public final class HealthJson {
               .put("since", wallSeconds - (nowMs - guest.sinceMs()) / 1000)
               .put("due", wallSeconds + (guest.dueMs() - nowMs) / 1000)
               .put("reason", guest.reason());
-      ShownHealth.Failure failure = failed.get(entry.getKey());
+      PublishedHealth.Failure failure = failed.get(entry.getKey());
       if (failure != null) {
         one.put("failed", failure.wallSeconds()).put("why", failure.why());
       }
@@ -118,7 +118,7 @@ public final class HealthJson {
     } catch (InvalidInput damaged) {
       return Shown.NOTHING;
     }
-    List<ShownHealth> guests = new ArrayList<>();
+    List<PublishedHealth> guests = new ArrayList<>();
     for (JsonNode one : json.path("guests")) {
       try {
         guests.add(guest(one));
@@ -142,9 +142,9 @@ public final class HealthJson {
     return new Shown(guests, actions);
   }
 
-  private static ShownHealth guest(JsonNode one) {
+  private static PublishedHealth guest(JsonNode one) {
     long failed = Json.number(one, "failed", 0);
-    return new ShownHealth(
+    return new PublishedHealth(
         ServiceId.parse(Json.text(one, "sid")),
         Json.text(one, "state"),
         (int) Math.clamp(Json.number(one, "strikes", 0), 0, Integer.MAX_VALUE),
@@ -154,7 +154,7 @@ public final class HealthJson {
         Json.number(one, "due", 0),
         failed == 0
             ? Optional.empty()
-            : Optional.of(new ShownHealth.Failure(failed, one.path("why").asString(""))),
+            : Optional.of(new PublishedHealth.Failure(failed, one.path("why").asString(""))),
         Json.text(one, "reason"));
   }
 }

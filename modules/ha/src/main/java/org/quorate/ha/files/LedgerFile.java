@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.Ledger;
-import org.quorate.fencing.ledger.Moment;
 import org.quorate.fencing.ledger.Phase;
 import org.quorate.fencing.ledger.Proof;
+import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -152,7 +152,7 @@ public record LedgerFile(
         .toList();
   }
 
-  private static long sinceLoss(List<Evidence> evidence, Moment at) {
+  private static long sinceLoss(List<Evidence> evidence, Timestamp at) {
     return evidence.isEmpty() ? 0 : at.since(evidence.getFirst().at());
   }
 

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.quorate.ha.crm.PlacementReading;
-import org.quorate.ha.placement.ReplicaPlaces;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.placement.ReplicaPlacement;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.SchedulerSettings;
@@ -44,7 +44,7 @@ public final class PlacementFiles {
       SchedulerSettings settings,
       PlacementReading.Loads loads,
       Map<NodeName, String> versions,
-      Map<NodeName, StorageAbsences> away)
+      Map<NodeName, StorageOutages> away)
       throws IOException {
     return read(
         settings, loads, versions, away, new ReplicaFiles(files).read().with(loads.memory()));
@@ -55,8 +55,8 @@ public final class PlacementFiles {
       SchedulerSettings settings,
       PlacementReading.Loads loads,
       Map<NodeName, String> versions,
-      Map<NodeName, StorageAbsences> away,
-      ReplicaPlaces replicas)
+      Map<NodeName, StorageOutages> away,
+      ReplicaPlacement replicas)
       throws IOException {
     String rules = tree.read(RULES).orElse("");
     String groups = tree.read(GROUPS).orElse("");
@@ -72,7 +72,7 @@ public final class PlacementFiles {
         replicas,
         sites(),
         new StorageFiles(files).read(resources, away),
-        StartPlaces.NONE);
+        StartConstraints.NONE);
   }
 
   /** Where the nodes stand. */

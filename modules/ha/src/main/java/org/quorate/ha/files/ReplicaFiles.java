@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.placement.NodeMemory;
-import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
@@ -87,12 +87,12 @@ public final class ReplicaFiles {
   }
 
   /** Reads only {@code replication.cfg} if there are no jobs. From one thread at a time. */
-  public ReplicaPlaces read() throws IOException {
+  public ReplicaPlacement read() throws IOException {
     forgetChanged();
     texts.clear();
     String jobs = files.isBesideProxmoxVe() ? "" : text(ReplicationJob.FILE).orElse("");
     if (jobs.isBlank()) {
-      return ReplicaPlaces.NONE;
+      return ReplicaPlacement.NONE;
     }
     Settings now =
         settings(new Texts(jobs, text(STORAGES).orElse(""), text(HaFiles.RESOURCES).orElse("")));
@@ -111,7 +111,7 @@ public final class ReplicaFiles {
         guests.put(sid, guest.get());
       }
     }
-    return new ReplicaPlaces(guests, Instant.now().getEpochSecond(), NodeMemory.UNKNOWN);
+    return new ReplicaPlacement(guests, Instant.now().getEpochSecond(), NodeMemory.UNKNOWN);
   }
 
   private void forgetChanged() {

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.crm.PlacementReading;
-import org.quorate.ha.forecast.Promise;
+import org.quorate.ha.forecast.FailoverTarget;
 import org.quorate.ha.order.OrderFile;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.NodeLoad;
@@ -44,7 +44,7 @@ public final class SituationFiles {
     Optional<NodeLoad> load(NodeName node);
 
     /** The storages that the node said to be away; empty when it said nothing. */
-    default Optional<StorageAbsences> absences(NodeName node) {
+    default Optional<StorageOutages> absences(NodeName node) {
       return Optional.empty();
     }
 
@@ -92,8 +92,8 @@ public final class SituationFiles {
    *
    * @throws InvalidInput naming what is wrong in {@code quorate.cfg}
    */
-  public Promise promise() throws IOException {
-    return Promise.of(new ProfileFiles(files).line());
+  public FailoverTarget promise() throws IOException {
+    return FailoverTarget.of(new ProfileFiles(files).line());
   }
 
   /**
@@ -221,21 +221,21 @@ public final class SituationFiles {
     return PlacementReading.Loads.of(measured, maxima, maxima, others);
   }
 
-  private static Map<NodeName, StorageAbsences> absences(Set<NodeName> nodes, Live live) {
-    Map<NodeName, StorageAbsences> all = new TreeMap<>();
+  private static Map<NodeName, StorageOutages> absences(Set<NodeName> nodes, Live live) {
+    Map<NodeName, StorageOutages> all = new TreeMap<>();
     nodes.forEach(node -> live.absences(node).ifPresent(away -> all.put(node, away)));
     return all;
   }
 
-  private StartPlaces starts(Map<ServiceId, ServiceConfig> services, Set<NodeName> nodes, Live live)
-      throws IOException {
+  private StartConstraints starts(
+      Map<ServiceId, ServiceConfig> services, Set<NodeName> nodes, Live live) throws IOException {
     Map<NodeName, StartReport> reports = new TreeMap<>();
     nodes.forEach(node -> live.starts(node).ifPresent(report -> reports.put(node, report)));
-    return new StartPlaces(new TieFiles(files).read(services, home -> true), reports);
+    return new StartConstraints(new TieFiles(files).read(services, home -> true), reports);
   }
 
   private PlacementReading placement(
-      PlacementReading.Loads loads, Map<NodeName, StorageAbsences> away) throws IOException {
+      PlacementReading.Loads loads, Map<NodeName, StorageOutages> away) throws IOException {
     PlacementFiles placement = new PlacementFiles(files);
     SchedulerSettings settings;
     try {

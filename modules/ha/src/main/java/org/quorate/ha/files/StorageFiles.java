@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.quorate.ha.placement.StoragePlaces;
+import org.quorate.ha.placement.StorageConstraints;
 import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
@@ -32,14 +32,14 @@ final class StorageFiles {
    *
    * @param resources the text of {@code ha/resources.cfg}
    */
-  StoragePlaces read(String resources, Map<NodeName, StorageAbsences> away) throws IOException {
+  StorageConstraints read(String resources, Map<NodeName, StorageOutages> away) throws IOException {
     if (away.values().stream().allMatch(absences -> absences.seconds().isEmpty())) {
-      return StoragePlaces.NONE;
+      return StorageConstraints.NONE;
     }
     Map<String, Situation.Storage> storages =
         StorageText.parse(files.tree().read("storage.cfg").orElse(""));
     SectionConfig services = SectionConfig.parse(resources);
-    Map<ServiceId, StoragePlaces.Guest> guests = new HashMap<>();
+    Map<ServiceId, StorageConstraints.Guest> guests = new HashMap<>();
     for (Map.Entry<ServiceId, NodeName> entry : files.homes().entrySet()) {
       ServiceId sid = entry.getKey();
       Optional<Section> section =
@@ -50,7 +50,7 @@ final class StorageFiles {
             .ifPresent(guest -> guests.put(sid, guest));
       }
     }
-    return new StoragePlaces(guests);
+    return new StorageConstraints(guests);
   }
 
   /** Those that the guest writes to: it goes on without its cloud-init drive. */
@@ -62,11 +62,11 @@ final class StorageFiles {
   }
 
   /** Empty when no storage of its disks is away from any node. */
-  private static Optional<StoragePlaces.Guest> guest(
+  private static Optional<StorageConstraints.Guest> guest(
       Section section,
       List<Situation.Disk> disks,
       Map<String, Situation.Storage> storages,
-      Map<NodeName, StorageAbsences> away) {
+      Map<NodeName, StorageOutages> away) {
     SortedMap<NodeName, String> without = new TreeMap<>();
     boolean movable = true;
     boolean concerned = false;
@@ -77,7 +77,7 @@ final class StorageFiles {
         continue;
       }
       movable &= storage.shared() || disk.everywhere();
-      for (Map.Entry<NodeName, StorageAbsences> node : away.entrySet()) {
+      for (Map.Entry<NodeName, StorageOutages> node : away.entrySet()) {
         Long seconds = node.getValue().seconds().get(disk.storage());
         if (!storage.isOn(node.getKey())) {
           without.putIfAbsent(node.getKey(), "does not have storage '" + disk.storage() + "'");
@@ -90,7 +90,7 @@ final class StorageFiles {
       }
     }
     return concerned
-        ? Optional.of(new StoragePlaces.Guest(policy(section), movable, without))
+        ? Optional.of(new StorageConstraints.Guest(policy(section), movable, without))
         : Optional.empty();
   }
 

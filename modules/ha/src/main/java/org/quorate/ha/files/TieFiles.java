@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.quorate.ha.placement.HostTies;
+import org.quorate.ha.placement.HostConstraints;
+import org.quorate.ha.situation.GuestConstraints;
 import org.quorate.ha.situation.GuestText;
-import org.quorate.ha.situation.GuestTies;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.situation.StorageText;
 import org.quorate.ha.status.ServiceConfig;
@@ -31,7 +31,7 @@ public final class TieFiles {
   private final HaFiles files;
 
   /** By the path of the guest's configuration; emptied when {@link #texts} differ. */
-  private final Map<String, HostTies> answers = new HashMap<>();
+  private final Map<String, HostConstraints> answers = new HashMap<>();
 
   /** Paths that changed since the last reading; any thread adds, the next reading takes all. */
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
@@ -47,7 +47,7 @@ public final class TieFiles {
 
   /** A file changed; any file, if the path is empty. From any thread. */
   public void changed(String path) {
-    if (path.isEmpty() || path.startsWith(MappingTies.DIRECTORY)) {
+    if (path.isEmpty() || path.startsWith(MappingConstraints.DIRECTORY)) {
       changed.add("");
     } else if (path.startsWith("nodes/") && path.endsWith(".conf")) {
       changed.add(path);
@@ -59,7 +59,7 @@ public final class TieFiles {
    *
    * @param reread whether the guests of a node are read anew: a failover relies on no old answer
    */
-  public Map<ServiceId, HostTies> read(
+  public Map<ServiceId, HostConstraints> read(
       Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
     Set<String> paths = Set.copyOf(changed);
     changed.removeAll(paths);
@@ -80,31 +80,32 @@ public final class TieFiles {
   }
 
   /** Reads the ties of one guest anew, counting no replica as a copy of its disks. */
-  HostTies withoutReplicas(ServiceId sid, NodeName home) throws IOException {
+  HostConstraints withoutReplicas(ServiceId sid, NodeName home) throws IOException {
     return ties(sid, home, StorageText.parse(text("storage.cfg")), false);
   }
 
-  private HostTies ties(
+  private HostConstraints ties(
       ServiceId sid, NodeName home, Map<String, Situation.Storage> known, boolean replicated)
       throws IOException {
     String text = text(HaFiles.guestPath(sid, home));
-    List<HostTies.Tie> all =
+    List<HostConstraints.Tie> all =
         new ArrayList<>(
-            GuestTies.of(GuestText.parse(sid.type(), text, home, false), known, replicated).ties());
-    all.addAll(MappingTies.of(text, files.tree()::read));
-    return new HostTies(home, all);
+            GuestConstraints.of(GuestText.parse(sid.type(), text, home, false), known, replicated)
+                .ties());
+    all.addAll(MappingConstraints.of(text, files.tree()::read));
+    return new HostConstraints(home, all);
   }
 
-  private Map<ServiceId, HostTies> ties(
+  private Map<ServiceId, HostConstraints> ties(
       Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
 
     ReplicaLookup lookup = new ReplicaLookup(files.tree()::read);
-    Map<ServiceId, HostTies> tied = new HashMap<>();
+    Map<ServiceId, HostConstraints> tied = new HashMap<>();
     for (Map.Entry<ServiceId, ServiceConfig> service : services.entrySet()) {
       ServiceId sid = service.getKey();
       NodeName home = service.getValue().home();
       String path = HaFiles.guestPath(sid, home);
-      HostTies ties = reread.test(home) ? null : answers.get(path);
+      HostConstraints ties = reread.test(home) ? null : answers.get(path);
       if (ties == null) {
         boolean replicated =
             !texts.jobs().isBlank() && !lookup.jobs(VmId.parse(sid.name())).isEmpty();

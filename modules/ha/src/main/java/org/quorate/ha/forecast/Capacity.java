@@ -34,7 +34,7 @@ public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecas
    * @param most more nodes are not tried
    */
   public static Capacity of(Situation situation, int most) {
-    Forecasts forecasts = new Forecasts(situation, Pace.AT_ONCE);
+    Forecasts forecasts = new Forecasts(situation, ForecastTimings.AT_ONCE);
     List<NodeName> heaviest = heaviestFirst(situation);
     int sets = Math.clamp(WORK_MAX / Math.max(1, situation.services().size()), 1, SETS_MAX);
     boolean exact = true;

@@ -115,7 +115,7 @@ public record Forecast(
   }
 
   /** What the loss of these nodes, together and at once, would mean. */
-  public static Forecast of(Situation situation, Set<NodeName> lost, Pace pace) {
+  public static Forecast of(Situation situation, Set<NodeName> lost, ForecastTimings pace) {
     return new Forecasts(situation, pace).losing(new TreeSet<>(lost));
   }
 }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.conf.QuorumRules;
-import org.quorate.ha.explain.NodeSentences;
+import org.quorate.ha.explain.NodeText;
 import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.RequestedState;
@@ -34,14 +34,14 @@ public final class Forecasts {
   private static final long AFTER_MS = 1_800_000;
 
   private final Situation situation;
-  private final Rehearsal before;
+  private final ForecastCluster before;
 
   /** The cluster at rest, from which each forecast starts; made by the first one. */
-  private @Nullable Rehearsal calm;
+  private @Nullable ForecastCluster calm;
 
-  public Forecasts(Situation situation, Pace pace) {
+  public Forecasts(Situation situation, ForecastTimings pace) {
     this.situation = situation;
-    this.before = new Rehearsal(situation, pace);
+    this.before = new ForecastCluster(situation, pace);
     if (situation.count(situation.online()).isQuorate()) {
       before.playWithoutMoves(BEFORE_MS);
     }
@@ -55,10 +55,10 @@ public final class Forecasts {
     if (!count.isQuorate()) {
       return withoutQuorum(lost, left, count);
     }
-    Rehearsal after = before.copy();
+    ForecastCluster after = before.copy();
     after.lose(lost);
     boolean settled = after.playUntilRest(BEFORE_MS + AFTER_MS);
-    return new Story(after, lost).told(count, settled && Settling.isOver(after));
+    return new Story(after, lost).told(count, settled && Convergence.isOver(after));
   }
 
   /** What the loss of each node that is there would mean, one at a time. */
@@ -113,8 +113,8 @@ public final class Forecasts {
   }
 
   /** The cluster as it comes to rest without a loss: what moves there moves anyway. */
-  private Rehearsal calm() {
-    Rehearsal known = calm;
+  private ForecastCluster calm() {
+    ForecastCluster known = calm;
     if (known == null) {
       known = before.copy();
       var unused = known.playUntilRest(BEFORE_MS + AFTER_MS);
@@ -127,24 +127,24 @@ public final class Forecasts {
     return config != null && config.requested() == RequestedState.STARTED;
   }
 
-  private static NodeName place(Rehearsal world, ServiceId sid, NodeName home) {
+  private static NodeName place(ForecastCluster world, ServiceId sid, NodeName home) {
     ServiceConfig config = world.services.get(sid);
     return config == null ? home : config.home();
   }
 
   /** Reads out of a played rehearsal what became of every guest. */
   private final class Story {
-    private final Rehearsal after;
+    private final ForecastCluster after;
     private final SortedSet<NodeName> lost;
     private final List<Forecast.Restart> restarts = new ArrayList<>();
     private final List<Forecast.Stranded> stranded = new ArrayList<>();
     private final List<Forecast.Move> moves = new ArrayList<>();
-    private final Map<ServiceId, List<Rehearsal.GuestAction>> starts = new TreeMap<>();
+    private final Map<ServiceId, List<ForecastCluster.GuestAction>> starts = new TreeMap<>();
 
-    Story(Rehearsal after, SortedSet<NodeName> lost) {
+    Story(ForecastCluster after, SortedSet<NodeName> lost) {
       this.after = after;
       this.lost = lost;
-      for (Rehearsal.GuestAction action : after.done) {
+      for (ForecastCluster.GuestAction action : after.done) {
         if (!(action.work() instanceof LrmCommand.StopGuest)) {
           starts.computeIfAbsent(action.sid(), same -> new ArrayList<>()).add(action);
         }
@@ -206,8 +206,8 @@ public final class Forecasts {
         stranded.add(new Forecast.Stranded(sid, guest.name(), from, true, why(sid)));
         return;
       }
-      List<Rehearsal.GuestAction> all = starts.getOrDefault(sid, List.of());
-      Rehearsal.GuestAction last =
+      List<ForecastCluster.GuestAction> all = starts.getOrDefault(sid, List.of());
+      ForecastCluster.GuestAction last =
           all.stream().filter(action -> action.refusal() == null).findFirst().orElseThrow();
       restarts.add(
           new Forecast.Restart(
@@ -235,7 +235,7 @@ public final class Forecasts {
           .toList();
     }
 
-    private static List<String> refusals(List<Rehearsal.GuestAction> actions) {
+    private static List<String> refusals(List<ForecastCluster.GuestAction> actions) {
       return actions.stream()
           .filter(action -> action.refusal() != null)
           .map(action -> action.at() + ": " + action.refusal())
@@ -267,9 +267,8 @@ public final class Forecasts {
       }
       if (record.state() == ServiceState.RECOVERY) {
         return "no node may take it: "
-            + NodeSentences.joined(
-                NodeSentences.of(
-                    situation.with(after.status, after.services, after.placement), sid))
+            + NodeText.joined(
+                NodeText.of(situation.with(after.status, after.services, after.placement), sid))
             + remedies(sid);
       }
       if (after.status.disarm() != null) {

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.AnswerNeeded;
 import org.quorate.ha.Answers;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.JobAnswer;
 import org.quorate.ha.Question;
-import org.quorate.ha.Unanswered;
 import org.quorate.ha.status.ExitCode;
 import org.quorate.ha.status.JobResult;
 import org.quorate.ha.status.ManagerStatus;
@@ -316,7 +316,7 @@ final class Jobs {
       report(begun(work));
     }
     if (done == answers.jobs().size()) {
-      throw new Unanswered(new Question.DoJob(work));
+      throw new AnswerNeeded(new Question.DoJob(work));
     }
     JobAnswer answer = answers.jobs().get(done++);
     answer.story().forEach(this::report);

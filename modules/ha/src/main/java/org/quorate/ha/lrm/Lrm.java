@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.AnswerNeeded;
 import org.quorate.ha.Answers;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockAnswer;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Step;
-import org.quorate.ha.Unanswered;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.LrmState;
@@ -110,7 +110,7 @@ public final class Lrm {
       LrmMemory memory, LrmReading reading, Answers answers) {
     try {
       return new Lrm(memory, reading, answers).round();
-    } catch (Unanswered unanswered) {
+    } catch (AnswerNeeded unanswered) {
       return new Step.Ask<>(unanswered.question());
     }
   }

@@ -63,7 +63,7 @@ public final class OrderFile {
       }
     }
     List<OrderRule> enabled = read.stream().filter(rule -> !rule.disabled()).toList();
-    Circle circle = new Circle(enabled);
+    CycleFinder circle = new CycleFinder(enabled);
     Optional<List<ServiceId>> found = circle.find();
     found.ifPresent(
         way ->
@@ -110,7 +110,7 @@ public final class OrderFile {
     if (!rule.disabled()) {
       then.add(rule);
     }
-    new Circle(then)
+    new CycleFinder(then)
         .find()
         .ifPresent(
             way -> {

@@ -31,12 +31,12 @@ public record NodeSelection(
     Usage usage,
     Map<ServiceId, ServiceRecord> services,
     Sites sites,
-    ReplicaPlaces replicas) {
+    ReplicaPlacement replicas) {
 
   /** For decisions other than recovery, and for guests without replicas. */
   public NodeSelection(
       CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services, Sites sites) {
-    this(rules, usage, services, sites, ReplicaPlaces.NONE);
+    this(rules, usage, services, sites, ReplicaPlacement.NONE);
   }
 
   /** Among nodes that stand together. */
@@ -79,7 +79,7 @@ public record NodeSelection(
     if (preferred.isEmpty()) {
       return new Choice(Optional.empty(), true);
     }
-    Neighbours neighbours = Neighbours.of(sid, rules, online, services);
+    AffinityNodes neighbours = AffinityNodes.of(sid, rules, online, services);
     if (resumesOnOwnDisks(sid, service, neighbours)) {
       return Choice.of(current);
     }
@@ -111,7 +111,7 @@ public record NodeSelection(
   }
 
   /** Its own disks lose no write, so a preferred node is reached by a migration afterwards. */
-  boolean resumesOnOwnDisks(ServiceId sid, ServiceRecord service, Neighbours neighbours) {
+  boolean resumesOnOwnDisks(ServiceId sid, ServiceRecord service, AffinityNodes neighbours) {
     NodeName own = service.node();
     return replicas.isInRecovery(sid, service)
         && usage.nodes().contains(own)

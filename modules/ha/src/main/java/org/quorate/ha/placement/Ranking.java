@@ -107,7 +107,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     private final SortedSet<NodeName> fitting;
     private final SortedSet<NodeName> eligible;
     private final boolean ownDisks;
-    private final Neighbours neighbours;
+    private final AffinityNodes neighbours;
     private final Map<NodeName, Double> scores;
 
     Looking(NodeSelection selection, ServiceId sid, ServiceRecord service, Preference preference) {
@@ -117,14 +117,14 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       this.preference = preference;
       this.online = selection.usage().nodes();
       this.preferred = selection.rules().preferred(sid, online);
-      this.neighbours = Neighbours.of(sid, selection.rules(), online, selection.services());
+      this.neighbours = AffinityNodes.of(sid, selection.rules(), online, selection.services());
       this.permitted = new TreeSet<>(preferred);
       if (preference == Preference.TRY_NEXT) {
         service.failedNodes().forEach(permitted::remove);
       }
       permitted.removeAll(neighbours.apart());
       gather(permitted, neighbours.together());
-      ReplicaPlaces replicas = selection.replicas();
+      ReplicaPlacement replicas = selection.replicas();
       boolean recovers = replicas.isInRecovery(sid, service);
       this.ownDisks = selection.resumesOnOwnDisks(sid, service, neighbours);
       this.fitting = recovers ? replicas.fitting(sid, permitted, selection.services()) : permitted;

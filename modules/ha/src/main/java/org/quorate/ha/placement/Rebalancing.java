@@ -112,7 +112,7 @@ public final class Rebalancing {
         continue;
       }
       SortedSet<NodeName> targets = rules.preferred(leader, usage.nodes());
-      targets.removeAll(Neighbours.of(leader, rules, usage.nodes(), services).apart());
+      targets.removeAll(AffinityNodes.of(leader, rules, usage.nodes(), services).apart());
       for (ServiceId follower : rules.positive(leader)) {
         // Followers share the leader's node affinity, but not its replicas.
         targets.removeIf(target -> !rules.allows(follower, target));

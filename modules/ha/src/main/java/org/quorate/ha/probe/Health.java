@@ -13,8 +13,8 @@ import org.quorate.model.ServiceId;
  * Watches over the guests of one node that have a probe. A guest that answered once and then does
  * not for so many looks in a row ({@code strikes}), each further apart than the one before, is
  * restarted; when restarts do not help it is relocated; and all of that only as long as the {@link
- * Brake} is off. Only a look that ended without an answer is a strike: a look that could not be
- * made says nothing.
+ * RemedyInhibitor} is off. Only a look that ended without an answer is a strike: a look that could
+ * not be made says nothing.
  *
  * <p>Every legal change of a guest ({@code HealthTransitionsTest} reads this table).
  * <em>Steady</em>: started and running here, and nothing else goes on.
@@ -202,7 +202,7 @@ public final class Health {
   private void decide(HealthCheck check, GuestHealth guest, Limits limits, long nextMs) {
     ServiceId sid = check.service();
     Optional<String> brake =
-        new Brake(guests, actions, reading.elsewhere(), nowMs).reason(sid, guest);
+        new RemedyInhibitor(guests, actions, reading.elsewhere(), nowMs).reason(sid, guest);
     int restarts = check.restarts().orElse(Math.min(limits.maxRestart(), HealthCheck.RESTARTS_MAX));
     if (brake.isPresent()) {
       brake(sid, guest, nextMs, brake.get());

@@ -48,7 +48,10 @@ public record HealthCheck(
   public static final int GRACE_MAX = 3_600;
   public static final int RESTARTS_MIN = 0;
 
-  /** Below {@link Brake#GUEST_ACTIONS_MAX}, so that the brake leaves room for the relocation. */
+  /**
+   * Below {@link RemedyInhibitor#GUEST_ACTIONS_MAX}, so that the brake leaves room for the
+   * relocation.
+   */
   public static final int RESTARTS_MAX = 5;
 
   public HealthCheck {

@@ -8,7 +8,7 @@ import org.quorate.ha.status.LrmState;
  */
 public final class AgentLock {
   /** Counts locks for which no watchdog could be armed; over when one was. */
-  private final StandingBack standingBack = new StandingBack();
+  private final LockBackoff standingBack = new LockBackoff();
 
   /**
    * Whether the lock is left free without asking for it.

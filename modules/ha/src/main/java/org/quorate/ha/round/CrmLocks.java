@@ -12,7 +12,7 @@ public final class CrmLocks {
   private final NodeName self;
 
   /** Counts rounds that failed with the manager's lock taken; over when this node is master. */
-  private final StandingBack standingBack = new StandingBack();
+  private final LockBackoff standingBack = new LockBackoff();
 
   /** Locks that were taken or refreshed in this round; {@link #begin} empties it. */
   private final Set<LockName> taken = new TreeSet<>();

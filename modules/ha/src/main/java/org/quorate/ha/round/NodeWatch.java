@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.Lease;
-import org.quorate.ha.Attendance;
 import org.quorate.ha.LockName;
 import org.quorate.ha.NodeReading;
+import org.quorate.ha.PresenceHistory;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
@@ -55,7 +55,7 @@ public final class NodeWatch {
   public record Lapsed(LockName lock, HeldLock held, long promiseMs) {}
 
   /** What follows from the observations so far. */
-  public record Verdict(Attendance attendance, List<Lapsed> lapsed) {}
+  public record Verdict(PresenceHistory attendance, List<Lapsed> lapsed) {}
 
   /**
    * The time in which a lock was not refreshed.
@@ -111,7 +111,7 @@ public final class NodeWatch {
       }
     }
     watchManager(now).ifPresent(lapsed::add);
-    return new Verdict(new Attendance(absentSinceMs, unresponsive), List.copyOf(lapsed));
+    return new Verdict(new PresenceHistory(absentSinceMs, unresponsive), List.copyOf(lapsed));
   }
 
   private boolean isUnresponsive(Reading now, NodeReading node, List<Lapsed> lapsed) {

@@ -12,7 +12,7 @@ import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.placement.NodeSelection;
 import org.quorate.ha.placement.Preference;
-import org.quorate.ha.placement.StoragePlaces;
+import org.quorate.ha.placement.StorageConstraints;
 import org.quorate.ha.probe.HealthReading;
 import org.quorate.ha.probe.SteadyServices;
 import org.quorate.ha.status.ManagerStatus;
@@ -36,11 +36,11 @@ public final class ImpairedServices {
   public static Map<ServiceId, StorageWatch.Impaired> of(
       PlacementReading placement, LrmReading reading, LrmMemory after, Set<NodeName> told) {
     Map<ServiceId, StorageWatch.Impaired> impaired = new TreeMap<>();
-    Map<ServiceId, StoragePlaces.Guest> guests = placement.storages().guests();
+    Map<ServiceId, StorageConstraints.Guest> guests = placement.storages().guests();
     SteadyServices.of(guests.keySet(), reading, after)
         .forEach(
             (sid, limits) -> {
-              StoragePlaces.Guest guest = guests.get(sid);
+              StorageConstraints.Guest guest = guests.get(sid);
               String lack = guest == null ? null : guest.without().get(reading.self());
               if (guest != null && lack != null) {
                 boolean elsewhere =

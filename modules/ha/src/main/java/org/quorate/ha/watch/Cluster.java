@@ -17,7 +17,7 @@ public interface Cluster {
    * Gives a sign of life to all nodes. False when that is not possible: no cluster file system of
    * ours, or a member beside it that does not know signs of life.
    */
-  default boolean show(SignOfLife sign, long wallSeconds) {
+  default boolean show(Heartbeat sign, long wallSeconds) {
     return false;
   }
 

@@ -30,7 +30,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
   private final ClusterDaemon client;
   private final Listener listener;
   private final ClusterDaemon.Events watch;
-  private final PastShown past;
+  private final DecisionPublisher past;
 
   /** The cluster as last told by the stream; null while the file system's daemon is away. */
   private volatile @Nullable ClusterInfo info;
@@ -38,7 +38,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
   ClusterStream(ClusterDaemon client, Listener listener) {
     this.client = client;
     this.listener = listener;
-    this.past = new PastShown(client);
+    this.past = new DecisionPublisher(client);
     this.watch = client.watch(this::event);
   }
 
@@ -48,9 +48,9 @@ public final class ClusterStream implements Cluster, AutoCloseable {
   }
 
   @Override
-  public boolean show(SignOfLife sign, long wallSeconds) {
+  public boolean show(Heartbeat sign, long wallSeconds) {
     return info().filter(now -> !now.foreign()).isPresent()
-        && tell(sign.key(), SignOfLife.value(wallSeconds));
+        && tell(sign.key(), Heartbeat.value(wallSeconds));
   }
 
   @Override

@@ -3,7 +3,7 @@ package org.quorate.ha.watch;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.cfg.Cfg;
-import org.quorate.fencing.ledger.Reach;
+import org.quorate.fencing.ledger.LinkReachability;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,19 +15,19 @@ public final class Links implements AutoCloseable {
   private @Nullable Cfg corosync;
 
   /** Whether a link reaches the node now. */
-  public Reach to(int nodeid) {
+  public LinkReachability to(int nodeid) {
     try {
       if (corosync == null) {
         corosync = Cfg.connect();
       }
       return corosync
           .nodeStatus(nodeid)
-          .map(node -> node.reachable() ? Reach.SOME : Reach.NONE)
-          .orElse(Reach.UNKNOWN);
+          .map(node -> node.reachable() ? LinkReachability.SOME : LinkReachability.NONE)
+          .orElse(LinkReachability.UNKNOWN);
     } catch (CorosyncUnavailable away) {
       LOG.debug("the links to node {} are not known: {}", nodeid, away.getMessage());
       close();
-      return Reach.UNKNOWN;
+      return LinkReachability.UNKNOWN;
     }
   }
 

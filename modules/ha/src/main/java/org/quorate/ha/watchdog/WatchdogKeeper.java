@@ -65,7 +65,7 @@ public final class WatchdogKeeper implements AutoCloseable {
   private @Nullable Watchdog watchdog;
 
   /** What is in force; null until the others were told of a lease or one was taken over. */
-  private @Nullable Terms terms;
+  private @Nullable WatchdogSettings terms;
 
   /** Set once when the daemon is wired; null = guests are not stopped before the host. */
   private @Nullable GuestStop guests;
@@ -149,7 +149,7 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   /** What is in force; empty until {@link #adopt} was called or a watchdog was taken over. */
-  public synchronized Optional<Terms> terms() {
+  public synchronized Optional<WatchdogSettings> terms() {
     return Optional.ofNullable(terms);
   }
 
@@ -157,8 +157,8 @@ public final class WatchdogKeeper implements AutoCloseable {
    * Works by these terms from now on. Whoever calls it has told the other nodes before, if the new
    * lease lasts longer than the old one. Another driver is used when nobody relies on the old one.
    */
-  public synchronized void adopt(Terms wanted) {
-    Terms now = terms;
+  public synchronized void adopt(WatchdogSettings wanted) {
+    WatchdogSettings now = terms;
     if (wanted.equals(now)) {
       return;
     }
@@ -187,11 +187,11 @@ public final class WatchdogKeeper implements AutoCloseable {
 
   /** Locks are to be refreshed so often. */
   public synchronized long renewMs() {
-    Terms now = terms;
+    WatchdogSettings now = terms;
     return now == null ? Long.MAX_VALUE : Math.min(now.lease().renewMs(), soonRenewMs);
   }
 
-  private void workBy(Terms chosen) {
+  private void workBy(WatchdogSettings chosen) {
     terms = chosen;
     watchdog = drivers.of(chosen.driver(), chosen.timeoutSeconds());
   }
@@ -267,7 +267,7 @@ public final class WatchdogKeeper implements AutoCloseable {
   /** When feeding has ended the moment stands, whoever is released, until the device is let go. */
   private void setKiller(WatchdogUse by) {
     KillAt kill = killer;
-    Terms now = terms;
+    WatchdogSettings now = terms;
     if (held && by.over()) {
       return;
     }
@@ -339,7 +339,7 @@ public final class WatchdogKeeper implements AutoCloseable {
 
   /** For people. */
   public synchronized WatchdogState state() {
-    Terms now = terms;
+    WatchdogSettings now = terms;
     Watchdog device = watchdog;
     Set<Holder> holders = EnumSet.noneOf(Holder.class);
     holders.addAll(use.beganMs().keySet());
@@ -363,7 +363,7 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   private synchronized Duration untilNextLook() {
-    Terms now = terms;
+    WatchdogSettings now = terms;
     return now == null
         ? FEED_PERIOD
         : Duration.ofMillis(
@@ -420,7 +420,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     boolean was = use.over();
     WatchdogUse.Look look = look(use);
     use = look.use();
-    Terms now = terms;
+    WatchdogSettings now = terms;
     if (use.over() && !was && now != null) {
       LOG.error(
           "a lock could not be refreshed for {} s: the watchdog is not fed any more, this node will"
@@ -432,14 +432,14 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   private WatchdogUse.Look look(WatchdogUse at) {
-    Terms now = terms;
+    WatchdogSettings now = terms;
     return now == null
         ? new WatchdogUse.Look(at, Duty.IDLE)
         : at.look(now.lease(), now.guestsFirst() && guests != null, bootMs.getAsLong());
   }
 
   /** Whether the proof that no guest is left would keep the host from its reset. */
-  private boolean mayBeSaved(Terms now) {
+  private boolean mayBeSaved(WatchdogSettings now) {
     return now.guestsFirst() && guests != null && use.armedBy(Holder.LRM);
   }
 
@@ -476,7 +476,7 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   private synchronized boolean mustStop() {
-    Terms now = terms;
+    WatchdogSettings now = terms;
     Duty duty = look();
     return !closed
         && (duty == Duty.FEED_AND_STOP_GUESTS

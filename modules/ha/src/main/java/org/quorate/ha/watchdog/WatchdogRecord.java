@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param beganMs of the holders' leases, milliseconds since boot
  */
-public record WatchdogRecord(Optional<Terms> terms, Map<Holder, Long> beganMs) {
+public record WatchdogRecord(Optional<WatchdogSettings> terms, Map<Holder, Long> beganMs) {
   private static final Logger LOG = LoggerFactory.getLogger(WatchdogRecord.class);
 
   public WatchdogRecord {
@@ -41,10 +41,10 @@ public record WatchdogRecord(Optional<Terms> terms, Map<Holder, Long> beganMs) {
 
   /** Reads what it knows: lines {@code TERMS …} and {@code LRM 12345}. */
   static WatchdogRecord parse(String text) {
-    Optional<Terms> terms = Optional.empty();
+    Optional<WatchdogSettings> terms = Optional.empty();
     Map<Holder, Long> began = new EnumMap<>(Holder.class);
     for (String line : text.lines().toList()) {
-      Optional<Terms> read = Terms.parse(line);
+      Optional<WatchdogSettings> read = WatchdogSettings.parse(line);
       terms = read.isPresent() ? read : terms;
       String[] words = line.split(" ", -1);
       for (Holder holder : Holder.values()) {

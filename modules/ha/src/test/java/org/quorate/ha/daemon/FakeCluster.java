@@ -22,7 +22,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.fencing.watchdog.Watchdog;
 import org.quorate.ha.fencing.device.DeviceQueue;
@@ -328,20 +328,20 @@ final class FakeCluster implements AutoCloseable {
     if (action == FenceAction.OFF && node != null) {
       refused.add(node);
     }
-    AgentSaid said = node != null && refused.contains(node) ? AgentSaid.OFF : AgentSaid.ON;
+    AgentOutcome said = node != null && refused.contains(node) ? AgentOutcome.OFF : AgentOutcome.ON;
     return new AgentResult(said, "", Duration.ZERO);
   }
 
   private AgentResult run(int id, FenceAction action) {
-    AgentSaid said =
+    AgentOutcome said =
         switch (action) {
           case OFF -> {
             if (alive.contains(id)) {
               cutPower(id);
             }
-            yield AgentSaid.OFF;
+            yield AgentOutcome.OFF;
           }
-          case STATUS, ON -> alive.contains(id) ? AgentSaid.ON : AgentSaid.OFF;
+          case STATUS, ON -> alive.contains(id) ? AgentOutcome.ON : AgentOutcome.OFF;
         };
     return new AgentResult(said, "exit code 0", Duration.ZERO);
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.ha.fencing.device.FenceControl;
@@ -88,14 +88,14 @@ class FenceDevicesTest {
                 cluster.violations.add("a second login at the PDU: " + device.name());
               }
               LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-              AgentSaid said = act(device.options().getOrDefault("plug", ""), action);
+              AgentOutcome said = act(device.options().getOrDefault("plug", ""), action);
               logins.decrementAndGet();
               end.accept(new AgentResult(said, "", Duration.ZERO));
             });
     return () -> {};
   }
 
-  private AgentSaid act(String plug, FenceAction action) {
+  private AgentOutcome act(String plug, FenceAction action) {
     asked.add(plug + " " + action);
     if (action == FenceAction.OFF) {
       outletsOff.add(plug);
@@ -110,7 +110,7 @@ class FenceDevicesTest {
         cluster.violations.add(unreadable.toString());
       }
     }
-    return outletsOff.contains(plug) ? AgentSaid.OFF : AgentSaid.ON;
+    return outletsOff.contains(plug) ? AgentOutcome.OFF : AgentOutcome.ON;
   }
 
   private void startAll() {

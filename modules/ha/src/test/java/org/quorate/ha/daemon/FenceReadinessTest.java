@@ -11,14 +11,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
-import org.quorate.fencing.ledger.Reach;
+import org.quorate.fencing.ledger.LinkReachability;
 import org.quorate.model.NodeName;
 
 class FenceReadinessTest {
   private static final NodeName FIRST = node(1);
   private static final NodeName THIRD = node(3);
 
-  private final Map<Integer, Reach> links = new HashMap<>();
+  private final Map<Integer, LinkReachability> links = new HashMap<>();
   private final Set<NodeName> lost = new HashSet<>();
   private long nowMs;
   private Set<NodeName> expected = Set.of();
@@ -28,7 +28,7 @@ class FenceReadinessTest {
     FenceReadiness readiness = readiness(FIRST);
     readiness.run();
     assertThat(expected).isEmpty();
-    links.put(3, Reach.NONE);
+    links.put(3, LinkReachability.NONE);
     readiness.run();
     assertThat(expected).containsExactly(THIRD);
     lost.add(THIRD);
@@ -40,9 +40,9 @@ class FenceReadinessTest {
   @Test
   void aLinkThatReturnsEndsIt() {
     FenceReadiness readiness = readiness(FIRST);
-    links.put(3, Reach.NONE);
+    links.put(3, LinkReachability.NONE);
     readiness.run();
-    links.put(3, Reach.SOME);
+    links.put(3, LinkReachability.SOME);
     readiness.run();
     assertThat(expected).isEmpty();
   }
@@ -50,7 +50,7 @@ class FenceReadinessTest {
   @Test
   void aNodeThatStaysAwayDoesNotKeepAgentsWaiting() {
     FenceReadiness readiness = readiness(FIRST);
-    links.put(3, Reach.NONE);
+    links.put(3, LinkReachability.NONE);
     readiness.run();
     lost.add(THIRD);
     nowMs += 60_000;
@@ -61,10 +61,10 @@ class FenceReadinessTest {
   @Test
   void whoIsNotMasterIsReadyOnlyForTheMastersLoss() {
     FenceReadiness readiness = readiness(node(2));
-    links.put(3, Reach.NONE);
+    links.put(3, LinkReachability.NONE);
     readiness.run();
     assertThat(expected).isEmpty();
-    links.put(1, Reach.NONE);
+    links.put(1, LinkReachability.NONE);
     readiness.run();
     assertThat(expected).containsExactly(FIRST);
   }
@@ -76,7 +76,7 @@ class FenceReadinessTest {
             FIRST,
             () -> Optional.of(cluster(FIRST)),
             () -> null,
-            id -> Reach.SOME,
+            id -> LinkReachability.SOME,
             () -> 0,
             n -> {});
     assertThat(begun.run()).isEqualTo(readiness(FIRST).run());
@@ -87,7 +87,7 @@ class FenceReadinessTest {
         self,
         () -> Optional.of(cluster(self)),
         () -> FIRST,
-        id -> links.getOrDefault(id, Reach.SOME),
+        id -> links.getOrDefault(id, LinkReachability.SOME),
         () -> nowMs,
         nodes -> expected = nodes);
   }

@@ -21,7 +21,7 @@ import org.quorate.model.ServiceId;
 class HaltedRoundsTest {
   private static final ServiceId GUEST = ServiceId.parse("vm:100");
 
-  private final Remedies remedies = new Remedies();
+  private final RemedyQueue remedies = new RemedyQueue();
   private String shown = "running";
   private String actual = "running";
 

@@ -18,7 +18,7 @@ import org.quorate.fencing.ledger.FencePolicy;
 import org.quorate.fencing.ledger.Ledger;
 import org.quorate.fencing.ledger.LedgerInput;
 import org.quorate.fencing.ledger.LedgerMachine;
-import org.quorate.fencing.ledger.Moment;
+import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.CommandBatch;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
@@ -236,10 +236,10 @@ class HaFilesTest {
             .step(
                 Ledger.of(new NodeName("node3")),
                 new LedgerInput.View(true, false, true, true),
-                new Moment(1, 1_000))
+                new Timestamp(1, 1_000))
             .ledger();
     return machine
-        .step(lost, new LedgerInput.OperatorConfirmed("root@pam"), new Moment(400, 1_399))
+        .step(lost, new LedgerInput.OperatorConfirmed("root@pam"), new Timestamp(400, 1_399))
         .ledger();
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.crm.PlacementReading;
-import org.quorate.ha.placement.StoragePlaces;
+import org.quorate.ha.placement.StorageConstraints;
 import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.rules.LegacyGroups;
 import org.quorate.ha.scheduling.SchedulerSettings;
@@ -74,20 +74,20 @@ class PlacementFilesTest {
     write("nodes/node1/qemu-server/100.conf", "scsi0: filer:100/a.raw\nide2: iso:x,media=cdrom\n");
     write("nodes/node1/qemu-server/101.conf", "ide2: filer:iso/x.iso,media=cdrom\n");
     write("ha/resources.cfg", "vm: 100\n\timpaired-storage relocate\n\nvm: 101\n\nvm: ??\n");
-    Map<NodeName, StorageAbsences> away =
+    Map<NodeName, StorageOutages> away =
         Map.of(
             node1,
-            StorageAbsences.parse("{\"away\":{\"filer\":75,\"iso\":9}}".getBytes(UTF_8))
+            StorageOutages.parse("{\"away\":{\"filer\":75,\"iso\":9}}".getBytes(UTF_8))
                 .orElseThrow(),
             node2,
-            new StorageAbsences(Map.of()));
-    StoragePlaces places =
+            new StorageOutages(Map.of()));
+    StorageConstraints places =
         files.read(files.settings(), PlacementReading.Loads.none(), Map.of(), away).storages();
     assertThat(places.guests())
         .containsExactly(
             Map.entry(
                 ServiceId.parse("vm:100"),
-                new StoragePlaces.Guest(
+                new StorageConstraints.Guest(
                     StoragePolicy.RELOCATE,
                     true,
                     new TreeMap<>(Map.of(node1, "cannot reach storage 'filer' (for 75 s)")))));

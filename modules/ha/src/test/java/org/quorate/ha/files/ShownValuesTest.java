@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.order.StartWait;
 import org.quorate.ha.probe.HealthMemory;
-import org.quorate.ha.probe.ShownHealth;
+import org.quorate.ha.probe.PublishedHealth;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.ServiceId;
 import org.quorate.testing.property.ForAll;
@@ -52,7 +52,7 @@ class ShownValuesTest {
     assertThat(HealthJson.parse(bytes(HealthJson.text(memory, Map.of(), 0, 0))).guests())
         .as("a guest that is not looked at is not shown")
         .isEmpty();
-    ShownHealth shown =
+    PublishedHealth shown =
         HealthJson.parse(
                 bytes(
                     """

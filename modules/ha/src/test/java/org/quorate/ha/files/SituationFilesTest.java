@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.forecast.Capacity;
 import org.quorate.ha.forecast.Forecast;
-import org.quorate.ha.forecast.Pace;
+import org.quorate.ha.forecast.ForecastTimings;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
@@ -57,7 +57,7 @@ class SituationFilesTest {
   }
 
   private Forecast losingAlpha() throws IOException {
-    return Forecast.of(situation(), ALPHA, Pace.WATCHING);
+    return Forecast.of(situation(), ALPHA, ForecastTimings.WATCHING);
   }
 
   @Test
@@ -78,7 +78,8 @@ class SituationFilesTest {
         .extracting(Forecast.Restart::sid)
         .containsExactlyInAnyOrder(vm(3001), vm(3002));
     assertThat(alpha.restarts()).extracting(Forecast.Restart::to).doesNotHaveDuplicates();
-    Forecast beta = Forecast.of(situation(), Set.of(new NodeName("beta")), Pace.WATCHING);
+    Forecast beta =
+        Forecast.of(situation(), Set.of(new NodeName("beta")), ForecastTimings.WATCHING);
     assertThat(beta.restarts()).isEmpty();
     assertThat(beta.stranded()).isEmpty();
     assertThat(beta.moves()).as("what moves anyway is no consequence").isEmpty();

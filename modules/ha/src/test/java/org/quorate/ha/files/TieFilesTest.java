@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
@@ -74,8 +74,8 @@ class TieFilesTest {
     Files.writeString(directory.resolve(path), text);
   }
 
-  private StartPlaces read() throws IOException {
-    return new StartPlaces(
+  private StartConstraints read() throws IOException {
+    return new StartConstraints(
         files.read(Map.of(SID, ServiceConfig.of(RequestedState.STARTED, HOME)), node -> false),
         Map.of());
   }

@@ -61,7 +61,8 @@ class CapacityTest {
   @Test
   void oneGuestTooManyBreaksThePromiseAndHearsTheRemedy() {
     Cluster cluster = Cluster.of(3, 9).guests(3, 3, 3).plain(200, 1, 5, "shared");
-    Promise promise = Promise.of(Map.of("absorb", "1", "enforce", "refuse", "profile", "fast"));
+    FailoverTarget promise =
+        FailoverTarget.of(Map.of("absorb", "1", "enforce", "refuse", "profile", "fast"));
     assertThat(promise.refuse()).isTrue();
     assertThat(promise.isKeptBy(of(cluster.now()))).isTrue();
     Cluster full = Cluster.of(3, 9).guests(6, 3, 3).plain(200, 1, 2, "shared");
@@ -76,11 +77,12 @@ class CapacityTest {
   @Property(tries = 200)
   void anyPromiseIsReadOrRefusedWithItsName(@ForAll String nodes, @ForAll String enforce) {
     try {
-      Promise promise = Promise.of(Map.of("absorb", nodes, "enforce", enforce));
-      assertThat(promise.nodes()).isBetween(0, Promise.NODES_MAX);
+      FailoverTarget promise = FailoverTarget.of(Map.of("absorb", nodes, "enforce", enforce));
+      assertThat(promise.nodes()).isBetween(0, FailoverTarget.NODES_MAX);
     } catch (InvalidInput refused) {
       assertThat(refused).hasMessageContaining("of 'ha' in quorate.cfg");
     }
-    assertThatThrownBy(() -> Promise.of(Map.of("absorb", "x"))).hasMessageContaining("'absorb'");
+    assertThatThrownBy(() -> FailoverTarget.of(Map.of("absorb", "x")))
+        .hasMessageContaining("'absorb'");
   }
 }

@@ -19,7 +19,7 @@ class ForecastTest {
         Forecast.of(
             Cluster.of(3, 16).guest(100, 1, 2).guest(101, 2, 2).guest(102, 2, 2).now(),
             nodes(2),
-            Pace.WATCHING);
+            ForecastTimings.WATCHING);
     assertThat(forecast.everyHaGuestRuns()).isTrue();
     assertThat(forecast.restarts())
         .extracting(Forecast.Restart::sid)
@@ -38,7 +38,7 @@ class ForecastTest {
         Forecast.of(
             Cluster.of(3, 16).withoutFenceDevices().guest(100, 2, 2).now(),
             nodes(2),
-            Pace.WATCHING);
+            ForecastTimings.WATCHING);
     assertThat(forecast.restarts()).hasSize(1);
     assertThat(forecast.endsMs()).isBetween(115_000L, 150_000L);
   }
@@ -47,9 +47,9 @@ class ForecastTest {
   void aNewMasterCountsFromTheLossUnlessItMayBeAForeignOne() {
     for (Cluster cluster : List.of(Cluster.of(2, 16).witness(), Cluster.of(3, 16))) {
       cluster.withoutFenceDevices().guest(100, 1, 2);
-      assertThat(Forecast.of(cluster.now(), nodes(1), Pace.WATCHING).endsMs())
+      assertThat(Forecast.of(cluster.now(), nodes(1), ForecastTimings.WATCHING).endsMs())
           .isBetween(115_000L, 145_000L);
-      assertThat(Forecast.of(cluster.now(), nodes(1), Pace.ROUNDS).endsMs())
+      assertThat(Forecast.of(cluster.now(), nodes(1), ForecastTimings.ROUNDS).endsMs())
           .isGreaterThan(170_000L);
     }
   }
@@ -57,7 +57,7 @@ class ForecastTest {
   @Test
   void aLostMasterIsReplacedFirst() {
     Forecast forecast =
-        Forecast.of(Cluster.of(3, 16).guest(100, 1, 2).now(), nodes(1), Pace.WATCHING);
+        Forecast.of(Cluster.of(3, 16).guest(100, 1, 2).now(), nodes(1), ForecastTimings.WATCHING);
     assertThat(forecast.everyHaGuestRuns()).isTrue();
     assertThat(forecast.restarts().getFirst().from()).isEqualTo(node(1));
   }
@@ -68,7 +68,7 @@ class ForecastTest {
         Forecast.of(
             Cluster.of(3, 9).guest(100, 1, 6).guest(101, 2, 6).guest(102, 3, 6).now(),
             nodes(2),
-            Pace.AT_ONCE);
+            ForecastTimings.AT_ONCE);
     assertThat(forecast.everyHaGuestRuns()).isFalse();
     assertThat(forecast.stranded()).hasSize(1);
     assertThat(forecast.stranded().getFirst().why())
@@ -87,7 +87,7 @@ class ForecastTest {
                 .guest(103, 3, 2)
                 .now(),
             nodes(2),
-            Pace.WATCHING);
+            ForecastTimings.WATCHING);
     assertThat(forecast.everyHaGuestRuns()).as(forecast.toString()).isTrue();
     assertThat(forecast.restarts().getFirst().to()).isEqualTo(node(3));
     assertThat(forecast.restarts().getFirst().refusals())
@@ -97,7 +97,7 @@ class ForecastTest {
   private static final String WEB_AFTER_DB =
       "start-order: web\n\tresources vm:100\n\tafter vm:101\n";
 
-  private static Forecast losing2(Cluster cluster, Pace pace) {
+  private static Forecast losing2(Cluster cluster, ForecastTimings pace) {
     return Forecast.of(cluster.now(), nodes(2), pace);
   }
 
@@ -105,21 +105,25 @@ class ForecastTest {
   void theStartOrderIsKeptAndTakesItsTime() {
     Cluster cluster =
         Cluster.of(3, 16).guest(100, 2, 2).guest(101, 2, 2).order(WEB_AFTER_DB + "\tready agent\n");
-    Forecast forecast = losing2(cluster, Pace.WATCHING);
+    Forecast forecast = losing2(cluster, ForecastTimings.WATCHING);
     assertThat(forecast.restarts())
         .extracting(Forecast.Restart::sid)
         .containsExactly(vm(101), vm(100));
     Forecast.Restart db = forecast.restarts().getFirst();
     Forecast.Restart web = forecast.restarts().getLast();
     assertThat(web.orderedMs())
-        .as("the database answers after %d ms, which is seen within a round", Pace.READY_MS)
-        .isBetween(db.runsMs() + Pace.READY_MS, db.runsMs() + Pace.READY_MS + 12_000);
+        .as(
+            "the database answers after %d ms, which is seen within a round",
+            ForecastTimings.READY_MS)
+        .isBetween(
+            db.runsMs() + ForecastTimings.READY_MS,
+            db.runsMs() + ForecastTimings.READY_MS + 12_000);
     assertThat(web.waits())
         .containsExactly(new Forecast.Wait("web", new TreeSet<>(Set.of(vm(101))), false));
     assertThat(db.waits()).isEmpty();
     assertThat(ForecastText.of(ForecastData.of(forecast)))
         .contains("         when vm:101 is ready (start order 'web')");
-    assertThat(losing2(cluster, Pace.AT_ONCE).everyHaGuestRuns()).isTrue();
+    assertThat(losing2(cluster, ForecastTimings.AT_ONCE).everyHaGuestRuns()).isTrue();
   }
 
   @Test
@@ -130,7 +134,7 @@ class ForecastTest {
                 .guest(100, 2, 2)
                 .guest(101, 1, 2)
                 .order(WEB_AFTER_DB + "\tready delay:600\n"),
-            Pace.WATCHING);
+            ForecastTimings.WATCHING);
     assertThat(forecast.restarts())
         .singleElement()
         .satisfies(
@@ -148,7 +152,7 @@ class ForecastTest {
             .guest(100, 2, 2)
             .guest(101, 2, 2, "local")
             .order(WEB_AFTER_DB + "\ttimeout 60\n");
-    Forecast forecast = losing2(cluster, Pace.WATCHING);
+    Forecast forecast = losing2(cluster, ForecastTimings.WATCHING);
     assertThat(forecast.stranded()).extracting(Forecast.Stranded::sid).containsExactly(vm(101));
     assertThat(forecast.restarts())
         .singleElement()
@@ -166,7 +170,7 @@ class ForecastTest {
             .guest(100, 2, 2)
             .guest(101, 2, 2, "local")
             .order(WEB_AFTER_DB + "\ttimeout 0\n");
-    for (Pace pace : List.of(Pace.WATCHING, Pace.AT_ONCE)) {
+    for (ForecastTimings pace : List.of(ForecastTimings.WATCHING, ForecastTimings.AT_ONCE)) {
       Forecast forecast = losing2(cluster, pace);
       assertThat(forecast.settled()).isTrue();
       assertThat(forecast.stranded())
@@ -181,7 +185,7 @@ class ForecastTest {
     Forecast forecast =
         losing2(
             Cluster.of(3, 16).guest(100, 2, 2).probes("probe: vm:100\n\tcheck agent\n\tgrace 60\n"),
-            Pace.WATCHING);
+            ForecastTimings.WATCHING);
     assertThat(ForecastText.of(ForecastData.of(forecast)))
         .anyMatch(line -> line.matches(" +probed by agent: silence counts from 6\\d s on"));
   }
@@ -189,7 +193,8 @@ class ForecastTest {
   @Test
   void aDiskOnTheLostNodeStaysThere() {
     Forecast forecast =
-        Forecast.of(Cluster.of(3, 16).guest(100, 2, 1, "local").now(), nodes(2), Pace.AT_ONCE);
+        Forecast.of(
+            Cluster.of(3, 16).guest(100, 2, 1, "local").now(), nodes(2), ForecastTimings.AT_ONCE);
     assertThat(forecast.stranded().getFirst().why())
         .contains("its disk scsi0 is on 'local', which only node2 has");
   }
@@ -203,7 +208,7 @@ class ForecastTest {
                 .rules("node-affinity: home\n\tresources vm:100\n\tnodes node2\n\tstrict 1\n")
                 .now(),
             nodes(2),
-            Pace.AT_ONCE);
+            ForecastTimings.AT_ONCE);
     assertThat(forecast.stranded().getFirst().why())
         .contains("no node may take it")
         .contains("node1 is not allowed by rule 'home'");
@@ -220,7 +225,7 @@ class ForecastTest {
                 .guest(100, 2, 2)
                 .now(),
             nodes(2),
-            Pace.AT_ONCE);
+            ForecastTimings.AT_ONCE);
     assertThat(forecast.stranded())
         .extracting(Forecast.Stranded::sid)
         .containsExactly(vm(100), vm(200));
@@ -230,19 +235,19 @@ class ForecastTest {
   @Test
   void withoutQuorumNothingIsStartedAndTheRestStops() {
     Cluster cluster = Cluster.of(4, 16).guest(100, 1, 1).guest(101, 3, 1);
-    Forecast half = Forecast.of(cluster.now(), nodes(3, 4), Pace.AT_ONCE);
+    Forecast half = Forecast.of(cluster.now(), nodes(3, 4), ForecastTimings.AT_ONCE);
     assertThat(half.quorate()).isFalse();
     assertThat(half.votes()).isEqualTo(2);
     assertThat(half.quorum()).isEqualTo(3);
     assertThat(half.stranded()).hasSize(2);
-    Forecast witnessed = Forecast.of(cluster.witness().now(), nodes(3, 4), Pace.AT_ONCE);
+    Forecast witnessed = Forecast.of(cluster.witness().now(), nodes(3, 4), ForecastTimings.AT_ONCE);
     assertThat(witnessed.everyHaGuestRuns()).isTrue();
   }
 
   @Test
   void aHundredGuestsStartFourAtATimeOnEachNode() {
     Forecast forecast =
-        Forecast.of(Cluster.of(4, 256).guests(120, 4, 1).now(), nodes(4), Pace.WATCHING);
+        Forecast.of(Cluster.of(4, 256).guests(120, 4, 1).now(), nodes(4), ForecastTimings.WATCHING);
     assertThat(forecast.restarts()).hasSize(30);
     assertThat(forecast.everyHaGuestRuns()).isTrue();
     assertThat(forecast.endsMs()).isBetween(18_000L, 60_000L);

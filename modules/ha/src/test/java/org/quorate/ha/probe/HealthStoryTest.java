@@ -136,7 +136,7 @@ class HealthStoryTest {
   void noMoreThanTheHourlyNumberIsDoneToOneGuest() {
     ward.guest(1, 1, 1);
     ward.seconds(40);
-    for (int i = 0; i < Brake.GUEST_ACTIONS_MAX; i++) {
+    for (int i = 0; i < RemedyInhibitor.GUEST_ACTIONS_MAX; i++) {
       ward.elsewhere.add(new HealthAction(vm(1), Remedy.RELOCATE, 0));
     }
     ward.silent.add(vm(1));
@@ -154,7 +154,7 @@ class HealthStoryTest {
   void noMoreThanTheHourlyNumberIsDoneInTheCluster() {
     ward.guest(1, 1, 1);
     ward.seconds(40);
-    for (int i = 0; i < Brake.CLUSTER_ACTIONS_MAX; i++) {
+    for (int i = 0; i < RemedyInhibitor.CLUSTER_ACTIONS_MAX; i++) {
       ward.elsewhere.add(new HealthAction(vm(200 + i), Remedy.RESTART, 0));
     }
     ward.silent.add(vm(1));

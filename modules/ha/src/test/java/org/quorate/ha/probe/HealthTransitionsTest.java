@@ -32,11 +32,11 @@ class HealthTransitionsTest {
   void theBrakeHolds(@ForAll long seed) {
     Ward ward = randomWard(seed);
     assertThat(ward.second).isLessThan(Health.WINDOW_MS / 1000);
-    assertThat(ward.memory.actions()).hasSizeLessThanOrEqualTo(Brake.CLUSTER_ACTIONS_MAX);
+    assertThat(ward.memory.actions()).hasSizeLessThanOrEqualTo(RemedyInhibitor.CLUSTER_ACTIONS_MAX);
     Map<ServiceId, Long> perGuest =
         ward.memory.actions().stream()
             .collect(Collectors.groupingBy(HealthAction::service, Collectors.counting()));
-    assertThat(perGuest.values()).allMatch(count -> count <= Brake.GUEST_ACTIONS_MAX);
+    assertThat(perGuest.values()).allMatch(count -> count <= RemedyInhibitor.GUEST_ACTIONS_MAX);
   }
 
   private static Ward randomWard(long seed) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.conf.QuorumRules;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.order.OrderFile;
-import org.quorate.ha.placement.HostTies;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.placement.HostConstraints;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
@@ -168,9 +168,9 @@ public final class Cluster {
     return this;
   }
 
-  private Map<ServiceId, HostTies> ties() {
-    Map<ServiceId, HostTies> ties = new HashMap<>();
-    guests.forEach((sid, guest) -> ties.put(sid, GuestTies.of(guest, storages, false)));
+  private Map<ServiceId, HostConstraints> ties() {
+    Map<ServiceId, HostConstraints> ties = new HashMap<>();
+    guests.forEach((sid, guest) -> ties.put(sid, GuestConstraints.of(guest, storages, false)));
     return ties;
   }
 
@@ -189,7 +189,7 @@ public final class Cluster {
                 SchedulerSettings.DEFAULTS,
                 PlacementReading.Loads.none(),
                 Map.of())
-            .with(new StartPlaces(ties(), reports)),
+            .with(new StartConstraints(ties(), reports)),
         guests,
         storages,
         OrderFile.parse(order).rules(),

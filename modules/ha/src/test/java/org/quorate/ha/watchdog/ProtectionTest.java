@@ -17,8 +17,8 @@ import org.quorate.model.ServiceId;
 /** A guest that arrives is asked about by another process, by what quorate-ha has written down. */
 class ProtectionTest {
   private static final ServiceId VM = new ServiceId("vm", "100");
-  private static final Terms TERMS =
-      new Terms("/dev/watchdog", 10, Lease.fast(30_000, 10_000, 1_000, true), true);
+  private static final WatchdogSettings TERMS =
+      new WatchdogSettings("/dev/watchdog", 10, Lease.fast(30_000, 10_000, 1_000, true), true);
   private static final long RENEWED_MS = 1_000_000;
 
   @TempDir Path run;

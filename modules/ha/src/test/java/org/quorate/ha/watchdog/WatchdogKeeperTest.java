@@ -26,10 +26,12 @@ import org.quorate.testing.property.Property;
 /** The watchdog is fed as long as all who rely on it hold their leases, and not a moment longer. */
 class WatchdogKeeperTest {
   private static final Lease LEASE = Lease.compatible(10_000);
-  private static final Terms TERMS = new Terms("/dev/watchdog", 10, LEASE, false);
-  private static final Terms GUESTS_FIRST = new Terms("/dev/watchdog", 10, LEASE, true);
-  private static final Terms FAST =
-      new Terms("/dev/watchdog", 10, Lease.fast(12_000, 10_000, 1_125, true), true);
+  private static final WatchdogSettings TERMS =
+      new WatchdogSettings("/dev/watchdog", 10, LEASE, false);
+  private static final WatchdogSettings GUESTS_FIRST =
+      new WatchdogSettings("/dev/watchdog", 10, LEASE, true);
+  private static final WatchdogSettings FAST =
+      new WatchdogSettings("/dev/watchdog", 10, Lease.fast(12_000, 10_000, 1_125, true), true);
   private static final Duration LIMIT = Patience.LIMIT;
 
   @TempDir Path directory;
@@ -331,7 +333,7 @@ class WatchdogKeeperTest {
 
   @Test
   void anotherDriverIsUsedWhenNobodyReliesOnTheOldOne() throws IOException {
-    Terms other = new Terms("/dev/watchdog1", 10, LEASE, false);
+    WatchdogSettings other = new WatchdogSettings("/dev/watchdog1", 10, LEASE, false);
     keeper.adopt(TERMS);
     renew(Holder.LRM);
     keeper.adopt(other);

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
-import org.quorate.model.tls.UnprovenTls;
+import org.quorate.model.tls.UnverifiedTls;
 
 /**
  * One server of {@code status.cfg}, and how it is told.
@@ -64,7 +64,7 @@ public record MetricServer(Section settings, Secret token) {
 
   /** The administrator said that this server's certificate proves nothing. */
   private static HttpClient unproven() {
-    return HttpClient.newBuilder().sslContext(UnprovenTls.context()).build();
+    return HttpClient.newBuilder().sslContext(UnverifiedTls.context()).build();
   }
 
   /** As many lines in each as the server takes at once; a longer one goes alone. */

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.metrics.rrd.Kind;
+import org.quorate.metrics.rrd.MetricKind;
 import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.NodeName;
@@ -76,7 +76,7 @@ public final class GuestHistory {
           if (row instanceof Map<?, ?> told && told.get("time") instanceof Number time) {
             Map<String, Object> ours =
                 unknown.getOrDefault(time.longValue(), new LinkedHashMap<>());
-            for (String figure : Kind.GUEST.figures()) {
+            for (String figure : MetricKind.GUEST.figures()) {
               if (told.get(figure) instanceof Number value) {
                 ours.putIfAbsent(figure, value);
               }

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.quorate.metrics.rrd.Kind;
+import org.quorate.metrics.rrd.MetricKind;
 import org.quorate.metrics.rrd.Row;
 import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.model.NodeName;
@@ -83,34 +83,34 @@ public final class MetricStore implements AutoCloseable {
         });
   }
 
-  /** Takes a sample of the node, as {@link Kind#NODE} names its figures. */
+  /** Takes a sample of the node, as {@link MetricKind#NODE} names its figures. */
   public void node(Map<String, ?> sample) {
-    of(Kind.NODE, "node").add(clock.millis(), sample);
+    of(MetricKind.NODE, "node").add(clock.millis(), sample);
   }
 
   /** Takes a sample of a running guest. */
   public void guest(VmId vmid, Map<String, ?> sample) {
-    of(Kind.GUEST, guestFile(vmid)).add(clock.millis(), sample);
+    of(MetricKind.GUEST, guestFile(vmid)).add(clock.millis(), sample);
   }
 
   /** Takes a sample of a storage that answers. */
   public void storage(StorageId storage, Map<String, ?> sample) {
-    of(Kind.STORAGE, storageFile(storage)).add(clock.millis(), sample);
+    of(MetricKind.STORAGE, storageFile(storage)).add(clock.millis(), sample);
   }
 
   /** The node's rows for {@code rrddata}. */
   public List<Map<String, Object>> ofNode(Timeframe frame, boolean peaks) throws IOException {
-    return rows(Kind.NODE, "node", frame, peaks);
+    return rows(MetricKind.NODE, "node", frame, peaks);
   }
 
   public List<Map<String, Object>> ofGuest(VmId vmid, Timeframe frame, boolean peaks)
       throws IOException {
-    return rows(Kind.GUEST, guestFile(vmid), frame, peaks);
+    return rows(MetricKind.GUEST, guestFile(vmid), frame, peaks);
   }
 
   public List<Map<String, Object>> ofStorage(StorageId storage, Timeframe frame, boolean peaks)
       throws IOException {
-    return rows(Kind.STORAGE, storageFile(storage), frame, peaks);
+    return rows(MetricKind.STORAGE, storageFile(storage), frame, peaks);
   }
 
   /** The last hour of whatever had a reading here, as {@code /cluster/resources} calls it. */
@@ -120,13 +120,13 @@ public final class MetricStore implements AutoCloseable {
       if (name.startsWith(GUEST)) {
         hours.put(
             "qemu/" + name.substring(GUEST.length()),
-            rows(Kind.GUEST, name, Timeframe.HOUR, false));
+            rows(MetricKind.GUEST, name, Timeframe.HOUR, false));
       } else if (name.startsWith(STORAGE)) {
         hours.put(
             "storage/" + node + "/" + name.substring(STORAGE.length()),
-            rows(Kind.STORAGE, name, Timeframe.HOUR, false));
+            rows(MetricKind.STORAGE, name, Timeframe.HOUR, false));
       } else {
-        hours.put("node/" + node, rows(Kind.NODE, name, Timeframe.HOUR, false));
+        hours.put("node/" + node, rows(MetricKind.NODE, name, Timeframe.HOUR, false));
       }
     }
     return hours;
@@ -140,13 +140,13 @@ public final class MetricStore implements AutoCloseable {
     return STORAGE + storage;
   }
 
-  private Series of(Kind kind, String name) {
+  private Series of(MetricKind kind, String name) {
     return all.computeIfAbsent(name, one -> new Series(directory.resolve(one), kind));
   }
 
   /** One row for each step of the time frame; what is unknown has no key. */
-  private List<Map<String, Object>> rows(Kind kind, String name, Timeframe frame, boolean peaks)
-      throws IOException {
+  private List<Map<String, Object>> rows(
+      MetricKind kind, String name, Timeframe frame, boolean peaks) throws IOException {
     Series kept = all.getOrDefault(name, new Series(directory.resolve(name), kind));
     write(kept::write);
     int step = frame.archive().seconds();

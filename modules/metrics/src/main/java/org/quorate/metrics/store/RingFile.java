@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.zip.CRC32;
 import org.quorate.metrics.rrd.Archive;
-import org.quorate.metrics.rrd.Kind;
+import org.quorate.metrics.rrd.MetricKind;
 import org.quorate.metrics.rrd.Row;
 
 /**
@@ -58,13 +58,13 @@ final class RingFile implements Closeable {
    * @throws Unreadable when it is damaged or of another version
    * @throws java.nio.file.NoSuchFileException when there is none
    */
-  static RingFile open(Path file, Kind kind) throws IOException {
+  static RingFile open(Path file, MetricKind kind) throws IOException {
     FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
     return checked(channel, file, kind);
   }
 
   /** Opens a file, which is made when there is none. */
-  static RingFile make(Path file, Kind kind) throws IOException {
+  static RingFile make(Path file, MetricKind kind) throws IOException {
     FileChannel channel =
         FileChannel.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -74,7 +74,8 @@ final class RingFile implements Closeable {
     return checked(channel, file, kind);
   }
 
-  private static RingFile checked(FileChannel channel, Path file, Kind kind) throws IOException {
+  private static RingFile checked(FileChannel channel, Path file, MetricKind kind)
+      throws IOException {
     try {
       ByteBuffer found = ByteBuffer.allocate(HEADER);
       read(channel, found, 0);
@@ -88,7 +89,7 @@ final class RingFile implements Closeable {
     }
   }
 
-  private static ByteBuffer header(Kind kind) {
+  private static ByteBuffer header(MetricKind kind) {
     String text = VERSION + String.join(" ", kind.figures()) + "\n";
     return ByteBuffer.allocate(HEADER).put(text.getBytes(StandardCharsets.US_ASCII)).rewind();
   }

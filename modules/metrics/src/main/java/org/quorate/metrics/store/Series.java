@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.quorate.metrics.rrd.Archive;
-import org.quorate.metrics.rrd.Kind;
-import org.quorate.metrics.rrd.Minute;
+import org.quorate.metrics.rrd.MetricKind;
+import org.quorate.metrics.rrd.MinuteAggregator;
 import org.quorate.metrics.rrd.Row;
 import org.quorate.metrics.rrd.Timeframe;
 import org.slf4j.Logger;
@@ -28,7 +28,7 @@ final class Series {
   private static final Logger LOG = LoggerFactory.getLogger(Series.class);
 
   private final Path file;
-  private final Kind kind;
+  private final MetricKind kind;
 
   /** Held while the file is read or written. */
   private final ReentrantLock disk = new ReentrantLock();
@@ -36,15 +36,15 @@ final class Series {
   /** Guards the two below. */
   private final Object memory = new Object();
 
-  private final Minute minute;
+  private final MinuteAggregator minute;
 
   /** By their start; each goes when it is in the file. */
   private final TreeMap<Long, Row> unwritten = new TreeMap<>();
 
-  Series(Path file, Kind kind) {
+  Series(Path file, MetricKind kind) {
     this.file = file;
     this.kind = kind;
-    minute = new Minute(kind);
+    minute = new MinuteAggregator(kind);
   }
 
   void add(long now, Map<String, ?> sample) {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.metrics.rrd.Archive;
-import org.quorate.metrics.rrd.Kind;
+import org.quorate.metrics.rrd.MetricKind;
 import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -149,7 +149,7 @@ class MetricStoreTest {
   @Test
   void anyBytesAreRead() throws IOException {
     Path file = directory.resolve("storage-local");
-    try (RingFile made = RingFile.make(file, Kind.STORAGE)) {
+    try (RingFile made = RingFile.make(file, MetricKind.STORAGE)) {
       made.add(List.of());
     }
     byte[] header = Files.readAllBytes(file);
@@ -163,7 +163,7 @@ class MetricStoreTest {
       }
       Files.write(file, bytes);
       for (Archive archive : Archive.values()) {
-        try (RingFile ring = RingFile.open(file, Kind.STORAGE)) {
+        try (RingFile ring = RingFile.open(file, MetricKind.STORAGE)) {
           assertThat(ring.rows(archive, START, archive.rows()))
               .as(Seeds.replay(getClass()))
               .isEmpty();

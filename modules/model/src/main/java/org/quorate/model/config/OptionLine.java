@@ -14,8 +14,8 @@ public record OptionLine(String key, String value) {
   /** Empty for every other line: comments, section headers, a key without a value. */
   public static Optional<OptionLine> read(String line) {
     int colon = line.indexOf(':');
-    String key = colon < 0 ? "" : Blanks.strip(line.substring(0, colon));
-    String value = Blanks.strip(line.substring(colon + 1));
+    String key = colon < 0 ? "" : Whitespace.strip(line.substring(0, colon));
+    String value = Whitespace.strip(line.substring(colon + 1));
     return KEY.matcher(key).matches()
             && !value.isEmpty()
             && value.chars().noneMatch(Character::isISOControl)
@@ -25,12 +25,12 @@ public record OptionLine(String key, String value) {
 
   /** Whether the line begins a section: {@code [PENDING]}, {@code [snapshot]}. */
   public static boolean isHeader(String line) {
-    return Blanks.strip(line).startsWith("[");
+    return Whitespace.strip(line).startsWith("[");
   }
 
   /** Whether the line says nothing to a program. */
   public static boolean isComment(String line) {
-    String text = Blanks.strip(line);
+    String text = Whitespace.strip(line);
     return text.isEmpty() || text.startsWith("#");
   }
 }

@@ -24,10 +24,10 @@ public final class Section {
   record Line(String raw, @Nullable String key, String value) {
     /** {@code key value} or {@code key}; blanks around do not count, nor the key's letter case. */
     static Line read(String raw) {
-      String text = Blanks.strip(raw);
-      int end = Blanks.first(text);
+      String text = Whitespace.strip(raw);
+      int end = Whitespace.first(text);
       String key = text.substring(0, end);
-      String value = Blanks.strip(text.substring(end));
+      String value = Whitespace.strip(text.substring(end));
       boolean property =
           KEY.matcher(key).matches()
               && value.chars().noneMatch(c -> c != '\t' && Character.isISOControl(c));
@@ -135,7 +135,7 @@ public final class Section {
    * @throws InvalidInput when key or value cannot stand on one line
    */
   public Section with(String key, String value) {
-    String text = Blanks.strip(value);
+    String text = Whitespace.strip(value);
     if (!KEY.matcher(key).matches()
         || text.isEmpty()
         || text.chars().anyMatch(Character::isISOControl)) {

@@ -32,13 +32,13 @@ final class SectionReader {
     int number = 0;
     for (String raw : file.isEmpty() ? new String[0] : file.split("\n", -1)) {
       number++;
-      String text = Blanks.strip(raw);
+      String text = Whitespace.strip(raw);
       if (text.isEmpty()) {
         close();
         items.add(new SectionConfig.Item.Loose(raw));
       } else if (text.startsWith("#")) {
         keep(raw);
-      } else if (Blanks.is(raw.charAt(0)) && !(between() && Header.of(text).isPresent())) {
+      } else if (Whitespace.is(raw.charAt(0)) && !(between() && Header.of(text).isPresent())) {
         property(raw, text, number);
       } else {
         header(raw, text, number);
@@ -58,10 +58,10 @@ final class SectionReader {
     static Optional<Header> of(String text) {
       int colon = text.indexOf(':');
       String type = text.substring(0, Math.max(0, colon));
-      String id = Blanks.strip(text.substring(colon + 1));
+      String id = Whitespace.strip(text.substring(colon + 1));
       return Section.TYPE.matcher(type).matches()
               && Section.ID.matcher(id).matches()
-              && Blanks.first(id) == id.length()
+              && Whitespace.first(id) == id.length()
           ? Optional.of(new Header(type.toLowerCase(Locale.ROOT), id))
           : Optional.empty();
     }

@@ -14,7 +14,8 @@ import org.quorate.model.io.ReadLimit;
 /**
  * Runs a program by argument vector, with a time limit and bounded output. No shell is involved.
  * The program gets {@code LC_ALL=C} and the OOM score 0. It is killed when the time limit expires
- * or the waiting thread is interrupted; see {@link Whole} for work that must not be interrupted.
+ * or the waiting thread is interrupted; see {@link Uninterruptible} for work that must not be
+ * interrupted.
  *
  * <p>The static {@code run} methods cover the usual case. {@link #of} offers more options.
  */

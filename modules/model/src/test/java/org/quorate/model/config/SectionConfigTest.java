@@ -151,7 +151,7 @@ class SectionConfigTest {
         .filter(
             s ->
                 !s.isEmpty()
-                    && s.equals(Blanks.strip(s))
+                    && s.equals(Whitespace.strip(s))
                     && s.chars().noneMatch(Character::isISOControl));
   }
 }

@@ -70,14 +70,21 @@ public final class BlockStorage implements ImageStorage {
 
   /** The images of a pool of Ceph's. */
   public static BlockStorage of(
-      StorageDefinition definition, CephClient client, Programs programs, Exclusion exclusion) {
+      StorageDefinition definition,
+      CephClient client,
+      ProgramRunner programs,
+      Exclusion exclusion) {
     return new BlockStorage(definition, RbdPool.of(definition, client, programs), exclusion);
   }
 
-  /** As {@link #of(GroupUsers, Programs, Exclusion)}, for the only storage of a single host. */
+  /**
+   * As {@link #of(VolumeGroupUsers, ProgramRunner, Exclusion)}, for the only storage of a single
+   * host.
+   */
   public static BlockStorage of(
-      StorageDefinition definition, Programs programs, Exclusion exclusion) {
-    return of(new GroupUsers(new NodeName("localhost"), List.of(definition)), programs, exclusion);
+      StorageDefinition definition, ProgramRunner programs, Exclusion exclusion) {
+    return of(
+        new VolumeGroupUsers(new NodeName("localhost"), List.of(definition)), programs, exclusion);
   }
 
   /**
@@ -86,7 +93,8 @@ public final class BlockStorage implements ImageStorage {
    * @param programs runs the host's programs
    * @throws InvalidInput when storage.cfg does not say what it is cut from
    */
-  public static BlockStorage of(GroupUsers users, Programs programs, Exclusion exclusion) {
+  public static BlockStorage of(
+      VolumeGroupUsers users, ProgramRunner programs, Exclusion exclusion) {
     StorageDefinition definition = users.own();
     Pool pool =
         switch (definition.type()) {

@@ -33,7 +33,7 @@ final class LvmPool implements Pool {
   /** Ends the name of Proxmox VE's qcow2 volumes, and of the snapshot volumes behind them. */
   private static final String QCOW2 = ".qcow2";
 
-  private final GroupUsers users;
+  private final VolumeGroupUsers users;
   private final VolumeGroup group;
   private final LvmActivation activation;
   private final LvmWipe wipe;
@@ -43,7 +43,7 @@ final class LvmPool implements Pool {
 
   private final boolean taggedOnly;
 
-  LvmPool(GroupUsers users, Programs programs, BlockStorage.Exclusion exclusion) {
+  LvmPool(VolumeGroupUsers users, ProgramRunner programs, BlockStorage.Exclusion exclusion) {
     StorageDefinition storage = users.own();
     this.users = users;
     group = new VolumeGroup(programs, storage.needed("vgname"), users.shared(), exclusion);

@@ -34,14 +34,14 @@ final class RbdPool implements Pool {
   private static final Retry WHILE_WATCHED =
       new Retry("has watchers", Duration.ofSeconds(40), Duration.ofSeconds(2));
 
-  private final Programs programs;
+  private final ProgramRunner programs;
   private final CephClient client;
   private final String pool;
   private final String namespace;
   private final String dataPool;
 
   private RbdPool(
-      Programs programs, CephClient client, String pool, String namespace, String dataPool) {
+      ProgramRunner programs, CephClient client, String pool, String namespace, String dataPool) {
     this.programs = programs;
     this.client = client;
     this.pool = pool;
@@ -49,7 +49,7 @@ final class RbdPool implements Pool {
     this.dataPool = dataPool;
   }
 
-  static RbdPool of(StorageDefinition definition, CephClient client, Programs programs) {
+  static RbdPool of(StorageDefinition definition, CephClient client, ProgramRunner programs) {
     return new RbdPool(
         programs,
         client,

@@ -2,7 +2,7 @@ package org.quorate.storage.block;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * Repeats a command that fails while another process has the volume open for a moment.
@@ -12,8 +12,8 @@ import org.quorate.model.process.Whole;
  */
 record Retry(String busy, Duration limit, Duration pause) {
   /** Not ended by an interrupt, because stopped tasks clean up this way. */
-  void run(Whole.Action command) throws IOException {
-    Whole.run(
+  void run(Uninterruptible.Action command) throws IOException {
+    Uninterruptible.run(
         () -> {
           long start = System.nanoTime();
           while (true) {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * @param shared whether other nodes use the group too
  */
 record VolumeGroup(
-    Programs programs, String name, boolean shared, BlockStorage.Exclusion exclusion) {
+    ProgramRunner programs, String name, boolean shared, BlockStorage.Exclusion exclusion) {
   /** Sizes in bytes, and a separator that names cannot contain. */
   private static final List<String> PLAIN =
       List.of("--noheadings", "--units", "b", "--nosuffix", "--separator", ":");

@@ -18,7 +18,7 @@ import org.quorate.storage.VolumeChanges;
  *
  * @param volume with its dataset
  */
-record ZfsChanges(Programs programs, String volume) implements VolumeChanges {
+record ZfsChanges(ProgramRunner programs, String volume) implements VolumeChanges {
   /** Tells these bookmarks from those of other programs. */
   private static final String OURS = "#quorate.";
 

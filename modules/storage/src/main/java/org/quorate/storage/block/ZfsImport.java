@@ -15,12 +15,12 @@ final class ZfsImport {
   /** An import reads the labels of all disks, and storages are polled every few seconds. */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
-  private record Key(Programs host, String pool) {}
+  private record Key(ProgramRunner host, String pool) {}
 
   /** One for each pool, since storages share pools and their objects are short-lived. */
   private static final Map<Key, ZfsImport> POOLS = new ConcurrentHashMap<>();
 
-  private final Programs programs;
+  private final ProgramRunner programs;
   private final String pool;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -36,7 +36,8 @@ final class ZfsImport {
   }
 
   /** Runs a query of the dataset; if that fails for lack of its pool, imports it and repeats. */
-  static String query(Programs programs, String dataset, List<String> argv) throws IOException {
+  static String query(ProgramRunner programs, String dataset, List<String> argv)
+      throws IOException {
     try {
       return programs.run(argv);
     } catch (IOException failed) {

@@ -19,13 +19,13 @@ final class ZfsPool implements Pool {
   /** Volumes are made of whole blocks of at most this size. */
   private static final long STEP = 1 << 20;
 
-  private final Programs programs;
+  private final ProgramRunner programs;
   private final Zvols zvols;
   private final String dataset;
   private final boolean sparse;
   private final String blockSize;
 
-  ZfsPool(Programs programs, String dataset, boolean sparse, String blockSize) {
+  ZfsPool(ProgramRunner programs, String dataset, boolean sparse, String blockSize) {
     this.programs = programs;
     this.zvols = new Zvols(programs);
     this.dataset = dataset;

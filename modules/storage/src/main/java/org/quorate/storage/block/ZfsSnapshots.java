@@ -17,14 +17,14 @@ final class ZfsSnapshots implements VolumeSnapshots {
   /** How many snapshots of each volume are open in this process; guarded by itself. */
   private static final Map<String, Integer> READERS = new HashMap<>();
 
-  private final Programs programs;
+  private final ProgramRunner programs;
   private final Zvols zvols;
   private final String volume;
 
   /**
    * @param volume with its dataset
    */
-  ZfsSnapshots(Programs programs, String volume) {
+  ZfsSnapshots(ProgramRunner programs, String volume) {
     this.programs = programs;
     this.zvols = new Zvols(programs);
     this.volume = volume;

@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * Keeps ZFS commands in step with udev, which creates and removes the links below {@code /dev/zvol}
  * after the command has returned, and opens a volume for a moment whenever a writer closes it.
  */
-record Zvols(Programs programs) {
+record Zvols(ProgramRunner programs) {
   /** A loaded host's udev can lag by many seconds. */
   private static final Duration UDEV_LIMIT = Duration.ofSeconds(60);
 
@@ -52,7 +52,7 @@ record Zvols(Programs programs) {
   /** Until the old link is gone, the next volume of that name would lead to the wrong device. */
   void awaitRemoval(String name) throws IOException {
     Path device = device(name);
-    Whole.run(
+    Uninterruptible.run(
         () -> {
           long start = System.nanoTime();
           while (Files.exists(device, LinkOption.NOFOLLOW_LINKS)) {

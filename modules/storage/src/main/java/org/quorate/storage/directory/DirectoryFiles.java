@@ -174,17 +174,17 @@ public final class DirectoryFiles {
   }
 
   /** Begins to take a file in, as the {@link #volume} of that name. */
-  public Receiving receive(Content content, String name) throws IOException {
+  public PartialFile receive(Content content, String name) throws IOException {
     VolumeId id = volume(content, name);
     requireContent(content);
-    Root.require(definition);
+    StorageRoot.require(definition);
     Path path = path(id);
     if (Files.exists(path)) {
       guard.require(id);
     }
     Files.createDirectories(root.resolve(layout.directory(content)));
-    Receiving.sweep(root.resolve(layout.directory(content)));
-    return Receiving.of(id, path);
+    PartialFile.sweep(root.resolve(layout.directory(content)));
+    return PartialFile.of(id, path);
   }
 
   /** Files of a kind that the storage's content lacks may be another cluster's. */
@@ -199,7 +199,7 @@ public final class DirectoryFiles {
   /** Removes what a daemon that died had begun to take in. */
   public void sweep() throws IOException {
     for (Content content : Content.values()) {
-      Receiving.sweep(root.resolve(layout.directory(content)));
+      PartialFile.sweep(root.resolve(layout.directory(content)));
     }
   }
 

@@ -143,7 +143,7 @@ public final class DirectoryStorage implements ImageStorage {
 
   /** Where the guest's disks are; made when there is none. */
   private Path directory(VmId vmid) throws IOException {
-    Root.require(definition);
+    StorageRoot.require(definition);
     return Files.createDirectories(images().resolve(vmid.toString()));
   }
 
@@ -168,8 +168,8 @@ public final class DirectoryStorage implements ImageStorage {
     boolean filled = false;
     try {
       filling.fill(id);
-      Durable.syncName(plain(id));
-      Durable.sync(images());
+      Fsync.syncName(plain(id));
+      Fsync.sync(images());
       filled = true;
     } finally {
       if (!filled) {
@@ -209,7 +209,7 @@ public final class DirectoryStorage implements ImageStorage {
     } else {
       Files.move(plain(from), plain(to));
     }
-    Durable.syncName(plain(to));
+    Fsync.syncName(plain(to));
   }
 
   @Override
@@ -260,7 +260,7 @@ public final class DirectoryStorage implements ImageStorage {
         if (own.isPresent()) {
           yield Optional.of(own.get());
         }
-        yield sharesBlocks() ? Optional.of(new SharedBlocks(path(disk))) : Optional.empty();
+        yield sharesBlocks() ? Optional.of(new ReflinkSnapshots(path(disk))) : Optional.empty();
       }
     };
   }
@@ -309,7 +309,7 @@ public final class DirectoryStorage implements ImageStorage {
       own.get().free();
     } else {
       if (sharesBlocks()) {
-        SharedBlocks.free(plain(volume));
+        ReflinkSnapshots.free(plain(volume));
       }
       List<Path> snapshots = backing.exclusiveSnapshots(plain(volume));
       Files.deleteIfExists(plain(volume));

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -54,7 +54,7 @@ record DiskFile(VolumeId id, Path path) {
   void share(Path other) throws IOException, InterruptedException {
     List<String> argv = List.of("cp", "--reflink=auto", other.toString(), path.toString());
     require("clone", argv, Program.run(argv, Program.NO_LIMIT));
-    Durable.sync(path);
+    Fsync.sync(path);
   }
 
   /** Makes it larger; it takes the image's lock, so that nothing changes below a running QEMU. */
@@ -69,7 +69,7 @@ record DiskFile(VolumeId id, Path path) {
   private void qemuImg(String what, String... arguments) throws IOException {
     List<String> argv = new ArrayList<>(List.of("qemu-img"));
     argv.addAll(List.of(arguments));
-    require(what, argv, Whole.get(() -> Program.run(argv, Program.NO_LIMIT)));
+    require(what, argv, Uninterruptible.get(() -> Program.run(argv, Program.NO_LIMIT)));
   }
 
   private void require(String what, List<String> argv, Program.Result result) throws IOException {

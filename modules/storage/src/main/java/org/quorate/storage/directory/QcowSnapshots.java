@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.process.Program;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.image.ImageStorage;
@@ -75,7 +75,7 @@ public final class QcowSnapshots implements VolumeSnapshots {
   }
 
   private String succeed(List<String> argv) throws IOException {
-    Program.Result result = Whole.get(() -> Program.run(argv, Program.NO_LIMIT));
+    Program.Result result = Uninterruptible.get(() -> Program.run(argv, Program.NO_LIMIT));
     if (result.exitCode() != 0) {
       throw new IOException("snapshot of '" + disk + "' failed: " + result.errors());
     }

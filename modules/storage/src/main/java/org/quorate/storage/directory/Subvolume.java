@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.storage.VolumeSnapshots;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 
 /**
  * A raw disk on btrfs as Proxmox VE keeps it: {@code 100/vm-100-disk-0.raw} is the file {@code
@@ -58,7 +58,7 @@ final class Subvolume implements VolumeSnapshots {
       argv.add(argument.toString());
     }
     try {
-      String said = Programs.REAL.runToEnd(argv);
+      String said = ProgramRunner.REAL.runToEnd(argv);
     } catch (IOException failed) {
       throw String.valueOf(failed.getMessage()).startsWith("Cannot run program")
           ? new IOException("this node has no 'btrfs': install the package btrfs-progs", failed)
@@ -79,7 +79,7 @@ final class Subvolume implements VolumeSnapshots {
       btrfs("create", directory);
     }
     if (overwriting) {
-      String said = Programs.REAL.run(List.of("chattr", "+C", directory.toString()));
+      String said = ProgramRunner.REAL.run(List.of("chattr", "+C", directory.toString()));
     }
   }
 
@@ -108,7 +108,7 @@ final class Subvolume implements VolumeSnapshots {
 
   @Override
   public Optional<RawImage> open(String name) throws IOException {
-    return Optional.of(SharedBlocks.image(at(name).resolve(FILE)));
+    return Optional.of(ReflinkSnapshots.image(at(name).resolve(FILE)));
   }
 
   @Override
@@ -133,6 +133,6 @@ final class Subvolume implements VolumeSnapshots {
   /** The file shows the old blocks again; its subvolume stays. */
   @Override
   public void rollback(String name) throws IOException, InterruptedException {
-    SharedBlocks.replace(at(name).resolve(FILE), file());
+    ReflinkSnapshots.replace(at(name).resolve(FILE), file());
   }
 }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
-import org.quorate.model.tls.UnprovenTls;
+import org.quorate.model.tls.UnverifiedTls;
 
 /**
  * A file on a web server, which must not be at one of the {@link ForbiddenAddresses}. Each host
@@ -200,7 +200,7 @@ public final class Download {
 
   static SSLContext tls(boolean verified) throws IOException {
     if (!verified) {
-      return UnprovenTls.context(); // as the caller asked for; the file's checksum can still tell
+      return UnverifiedTls.context(); // as the caller asked for; the file's checksum can still tell
     }
     try {
       return SSLContext.getDefault();

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +34,7 @@ final class HostInitiator implements Initiator {
   /** When this process last looked for each target's missing paths, by {@link System#nanoTime}. */
   private static final Map<IscsiTarget, Long> PATHS_CHECKED = new ConcurrentHashMap<>();
 
-  private final Programs programs;
+  private final ProgramRunner programs;
   private final Sessions sessions;
   private final IscsiTarget target;
   private final Path disks;
@@ -42,7 +42,7 @@ final class HostInitiator implements Initiator {
   /**
    * @param disks normally {@code /dev/disk}
    */
-  HostInitiator(Programs programs, IscsiTarget target, Path disks) {
+  HostInitiator(ProgramRunner programs, IscsiTarget target, Path disks) {
     this.programs = programs;
     this.sessions = new Sessions(programs, target);
     this.target = target;

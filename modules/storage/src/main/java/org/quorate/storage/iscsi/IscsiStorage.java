@@ -16,7 +16,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.image.ImageStorage;
 
 /**
@@ -46,25 +46,26 @@ public final class IscsiStorage implements ImageStorage {
   /**
    * @throws InvalidInput when storage.cfg names no target
    */
-  public static IscsiStorage of(StorageDefinition definition, Programs programs) {
+  public static IscsiStorage of(StorageDefinition definition, ProgramRunner programs) {
     boolean host =
         definition.type().equals("iscsi") && HOST_PROGRAM.stream().anyMatch(Files::exists);
     return host ? ofHost(definition, programs, DISKS) : ofQemu(definition, programs);
   }
 
   /** Opened by QEMU itself. */
-  static IscsiStorage ofQemu(StorageDefinition definition, Programs programs) {
+  static IscsiStorage ofQemu(StorageDefinition definition, ProgramRunner programs) {
     return new IscsiStorage(definition, new QemuInitiator(programs, IscsiTarget.of(definition)));
   }
 
   /** Disks of the host. */
-  static IscsiStorage ofHost(StorageDefinition definition, Programs programs, Path disks) {
+  static IscsiStorage ofHost(StorageDefinition definition, ProgramRunner programs, Path disks) {
     return new IscsiStorage(
         definition, new HostInitiator(programs, IscsiTarget.of(definition), disks));
   }
 
   /** Makes the host's disks appear from which volume groups are made. */
-  public static void login(StorageDefinition definition, Programs programs) throws IOException {
+  public static void login(StorageDefinition definition, ProgramRunner programs)
+      throws IOException {
     new HostInitiator(programs, IscsiTarget.of(definition), DISKS).login();
   }
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.storage.DiskSize;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.image.IscsiUrl;
 
 /** QEMU's own initiator, libiscsi: it needs nothing of the host's kernel. */
@@ -18,10 +18,10 @@ final class QemuInitiator implements Initiator {
   private static final Pattern DISK = Pattern.compile("Lun:([0-9]+)\\s+Type:DIRECT_ACCESS\\b.*");
   private static final Pattern SIZE = Pattern.compile("\"virtual-size\":\\s*([0-9]+)");
 
-  private final Programs programs;
+  private final ProgramRunner programs;
   private final IscsiTarget target;
 
-  QemuInitiator(Programs programs, IscsiTarget target) {
+  QemuInitiator(ProgramRunner programs, IscsiTarget target) {
     this.programs = programs;
     this.target = target;
   }

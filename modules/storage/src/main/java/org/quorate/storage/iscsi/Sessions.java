@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The host's sessions with a target, one for each of its portals (iscsiadm(8)). */
-record Sessions(Programs programs, IscsiTarget target) {
+record Sessions(ProgramRunner programs, IscsiTarget target) {
   private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
 
   /** In the lists of discovered targets, nodes and sessions: {@code PORTAL,GROUP TARGET}. */

@@ -12,12 +12,12 @@ import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.StorageDefinition;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.ceph.CephClient;
 
 /** Mounts the network file systems that storage.cfg names, when they are needed. */
 public final class Mounts {
-  private final Programs programs;
+  private final ProgramRunner programs;
   private final Path mountInfo;
   private final Path secrets;
   private final Path run;
@@ -30,7 +30,7 @@ public final class Mounts {
    * @param secrets normally {@code /etc/pve/priv}
    * @param run normally {@link CephClient#DIRECTORY}
    */
-  public Mounts(Programs programs, Path mountInfo, Path secrets, Path run) {
+  public Mounts(ProgramRunner programs, Path mountInfo, Path secrets, Path run) {
     this.run = run;
     this.programs = programs;
     this.mountInfo = mountInfo;

@@ -14,7 +14,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.Storage;
 
 /** A connection to an exported directory, for one thread. Paths are relative to it. */
@@ -48,7 +48,7 @@ final class NfsExport implements AutoCloseable {
    * otherwise hold one of the few on which all virtual threads run.
    */
   static <T> T with(String server, String directory, Work<T> work) throws IOException {
-    return Whole.get(
+    return Uninterruptible.get(
         Thread.ofPlatform().daemon(),
         () -> {
           try (NfsExport export = new NfsExport()) {

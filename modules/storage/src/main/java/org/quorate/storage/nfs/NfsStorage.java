@@ -22,7 +22,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.directory.QcowSnapshots;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.image.ImageStorage;
@@ -245,7 +245,7 @@ public final class NfsStorage implements ImageStorage {
   private Volume sized(String how, VolumeId volume, DiskSize size) throws IOException {
     DiskFormat format = DirectoryLayout.format(volume);
     String file = how.equals("create") ? address(volume) : image(volume).fileName();
-    Programs.REAL.runToEnd(
+    ProgramRunner.REAL.runToEnd(
         List.of("qemu-img", how, "-q", "-f", format.word(), file, "" + size.bytes()));
     return new Volume(volume, format, size);
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.quorate.storage.block.BlockStorage;
-import org.quorate.storage.block.GroupUsers;
+import org.quorate.storage.block.VolumeGroupUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +59,7 @@ final class ClusterLock implements BlockStorage.Exclusion {
    *
    * @param locks normally {@code /etc/pve/priv/lock}
    */
-  static BlockStorage.Exclusion of(Path locks, GroupUsers users) {
+  static BlockStorage.Exclusion of(Path locks, VolumeGroupUsers users) {
     if (!users.shared()) {
       return new Alone();
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.Storage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +23,11 @@ final class StorageRecovery {
   /**
    * @param storage opens it again for each attempt
    */
-  static void start(StorageId id, Whole.Work<Storage> storage) {
+  static void start(StorageId id, Uninterruptible.Work<Storage> storage) {
     Thread.ofVirtual().name("recover-" + id).start(() -> run(id, storage));
   }
 
-  private static void run(StorageId id, Whole.Work<Storage> storage) {
+  private static void run(StorageId id, Uninterruptible.Work<Storage> storage) {
     try {
       for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
         try {

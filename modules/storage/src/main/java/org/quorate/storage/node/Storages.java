@@ -27,8 +27,8 @@ import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.BlockStorage;
-import org.quorate.storage.block.GroupUsers;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
+import org.quorate.storage.block.VolumeGroupUsers;
 import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.DirectoryStorage;
@@ -71,7 +71,8 @@ public final class Storages {
     Path secrets = storageCfg.resolveSibling("priv");
     locks = secrets.resolve("lock");
     mounts =
-        new Mounts(Programs.REAL, Path.of("/proc/self/mountinfo"), secrets, CephClient.DIRECTORY);
+        new Mounts(
+            ProgramRunner.REAL, Path.of("/proc/self/mountinfo"), secrets, CephClient.DIRECTORY);
   }
 
   /** What storage.cfg says now. */
@@ -263,8 +264,8 @@ public final class Storages {
     }
 
     @Override
-    public Programs programs() {
-      return Programs.REAL;
+    public ProgramRunner programs() {
+      return ProgramRunner.REAL;
     }
   }
 
@@ -515,14 +516,14 @@ public final class Storages {
     if (definition.type().equals("rbd")) {
       CephClient client = CephClient.of(definition, etcPve, CephClient.DIRECTORY);
       return BlockStorage.of(
-          definition, client, Programs.REAL, ClusterLock.of(locks, users(definition)));
+          definition, client, ProgramRunner.REAL, ClusterLock.of(locks, users(definition)));
     }
     if (definition.offersLuns()) {
-      return IscsiStorage.of(definition, Programs.REAL);
+      return IscsiStorage.of(definition, ProgramRunner.REAL);
     }
     requireBase(definition);
-    GroupUsers users = users(definition);
-    return BlockStorage.of(users, Programs.REAL, ClusterLock.of(locks, users));
+    VolumeGroupUsers users = users(definition);
+    return BlockStorage.of(users, ProgramRunner.REAL, ClusterLock.of(locks, users));
   }
 
   /** A volume group on an iSCSI server's disks is there when the node is logged in. */
@@ -533,13 +534,13 @@ public final class Storages {
       Optional<StorageDefinition> iscsi =
           config().storage(server).filter(one -> one.type().equals("iscsi"));
       if (iscsi.isPresent()) {
-        IscsiStorage.login(iscsi.get(), Programs.REAL);
+        IscsiStorage.login(iscsi.get(), ProgramRunner.REAL);
       }
     }
   }
 
-  private GroupUsers users(StorageDefinition definition) throws IOException {
-    return GroupUsers.of(definition, config().storages(), node);
+  private VolumeGroupUsers users(StorageDefinition definition) throws IOException {
+    return VolumeGroupUsers.of(definition, config().storages(), node);
   }
 
   /**

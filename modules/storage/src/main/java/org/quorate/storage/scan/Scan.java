@@ -11,7 +11,7 @@ import java.util.Map;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 
 /** Asks the host and other machines, by the programs made for it. Each answer is a list of rows. */
 public final class Scan {
@@ -22,9 +22,9 @@ public final class Scan {
 
   private static final String PORTAL = "Portal:";
 
-  private final Programs programs;
+  private final ProgramRunner programs;
 
-  public Scan(Programs programs) {
+  public Scan(ProgramRunner programs) {
     this.programs = programs;
   }
 

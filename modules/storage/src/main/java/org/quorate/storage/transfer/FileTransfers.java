@@ -14,7 +14,7 @@ import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
 import org.quorate.storage.Storage;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.directory.Receiving;
+import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.download.Download;
 import org.quorate.storage.node.Storages;
 
@@ -40,7 +40,7 @@ public final class FileTransfers {
 
   /** Stores the stream, replacing a file of the same name. */
   public Stored upload(InputStream file, Target target, Checksum checksum) throws IOException {
-    try (Receiving receiving = receive(target)) {
+    try (PartialFile receiving = receive(target)) {
       long bytes = copy(file, receiving, checksum, room(target.storage()), -1, Optional.empty());
       checksum.require();
       receiving.keep();
@@ -50,7 +50,7 @@ public final class FileTransfers {
 
   /** Refuses a target that exists or cannot be written. */
   public void requireAbsent(Target target) throws IOException {
-    try (Receiving look = receive(target)) {
+    try (PartialFile look = receive(target)) {
       requireNew(look);
     }
   }
@@ -67,7 +67,7 @@ public final class FileTransfers {
     Download.File file = download.open("GET", uri);
     try (InputStream in = file.content();
         InputStream plain = gzip ? new GZIPInputStream(in) : in;
-        Receiving receiving = receive(target)) {
+        PartialFile receiving = receive(target)) {
       long length = gzip ? -1 : file.length();
       long bytes =
           copy(plain, receiving, checksum, room(target.storage()), length, Optional.of(log));
@@ -82,7 +82,7 @@ public final class FileTransfers {
   public void copyFile(VolumeId from, Content content, VolumeId to, Progress log)
       throws IOException {
     String name = to.name().substring(to.name().indexOf('/') + 1);
-    try (Receiving receiving = storages.files(to.storage()).receive(content, name)) {
+    try (PartialFile receiving = storages.files(to.storage()).receive(content, name)) {
       try (OutputStream out = receiving.out()) {
         Files.copy(Path.of(storages.address(from)), out);
         out.flush();
@@ -93,7 +93,7 @@ public final class FileTransfers {
     }
   }
 
-  private Receiving receive(Target target) throws IOException {
+  private PartialFile receive(Target target) throws IOException {
     return storages.files(target.storage()).receive(target.content(), target.name());
   }
 
@@ -105,7 +105,7 @@ public final class FileTransfers {
   /** Copies all of it, or fails as soon as it is known not to fit. */
   private static long copy(
       InputStream from,
-      Receiving to,
+      PartialFile to,
       Checksum checksum,
       long room,
       long length,
@@ -145,7 +145,7 @@ public final class FileTransfers {
     }
   }
 
-  private static void requireNew(Receiving file) {
+  private static void requireNew(PartialFile file) {
     if (file.replaces()) {
       throw new Refused(
           "'" + file.id() + "' is there already: remove it first, or give another name");

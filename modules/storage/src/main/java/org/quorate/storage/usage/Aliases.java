@@ -14,7 +14,7 @@ import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryStorage;
 
@@ -34,7 +34,7 @@ public final class Aliases {
     /** How the storage's Ceph cluster is reached. */
     CephClient ceph(StorageDefinition storage) throws IOException;
 
-    Programs programs();
+    ProgramRunner programs();
   }
 
   public Aliases(StorageConfig config, Host host) {

@@ -54,7 +54,7 @@ class LvmStorageTest {
 
   private Storage storage(String node, String text) {
     StorageConfig config = StorageConfig.parse(text);
-    Programs programs =
+    ProgramRunner programs =
         argv -> {
           if (argv.getFirst().equals(diesAt)) {
             throw new IOException("killed");
@@ -75,7 +75,7 @@ class LvmStorageTest {
           }
         };
     return BlockStorage.of(
-        GroupUsers.of(san(config), config.storages(), new NodeName(node)), programs, lock);
+        VolumeGroupUsers.of(san(config), config.storages(), new NodeName(node)), programs, lock);
   }
 
   private Storage lvm(String options) {

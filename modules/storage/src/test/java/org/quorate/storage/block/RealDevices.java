@@ -15,12 +15,12 @@ abstract class RealDevices implements TestedDevices {
 
   @Override
   public String run(List<String> argv) throws IOException {
-    return Programs.REAL.run(argv);
+    return ProgramRunner.REAL.run(argv);
   }
 
   @Override
   public String runToEnd(List<String> argv) throws IOException {
-    return Programs.REAL.runToEnd(argv);
+    return ProgramRunner.REAL.runToEnd(argv);
   }
 
   /** One byte, 64 Ki times. */

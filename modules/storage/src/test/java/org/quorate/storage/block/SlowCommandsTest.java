@@ -41,8 +41,8 @@ class SlowCommandsTest {
   }
 
   /** A host whose disks are so large that such a command outlasts any limit. */
-  private static Programs withHugeDisks(Programs host) {
-    return new Programs() {
+  private static ProgramRunner withHugeDisks(ProgramRunner host) {
+    return new ProgramRunner() {
       @Override
       public String run(List<String> argv) throws IOException {
         if (String.join(" ", argv).matches(GROWS_WITH_THE_DISK)) {
@@ -92,7 +92,7 @@ class SlowCommandsTest {
   void zfsCommandsAreRepeatedWhileUdevHasTheVolumeOpen() throws Exception {
     SimulatedHost host = new SimulatedHost();
     Set<List<String>> refused = new HashSet<>();
-    Programs busyOnce =
+    ProgramRunner busyOnce =
         argv -> {
           if (argv.get(1).matches("destroy|rollback|rename") && refused.add(argv)) {
             throw new IOException("zfs failed: cannot " + argv.get(1) + ": dataset is busy");
@@ -107,7 +107,7 @@ class SlowCommandsTest {
   void aZfsVolumeWhoseDeviceNeverAppearsIsNotLeftBehind() throws Exception {
     SimulatedHost host = new SimulatedHost();
     List<String> waits = new ArrayList<>();
-    Programs withoutUdev =
+    ProgramRunner withoutUdev =
         argv -> {
           if (argv.get(1).equals("wait")) {
             waits.add(argv.getLast());

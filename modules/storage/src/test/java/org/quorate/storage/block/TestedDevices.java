@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** What a storage's volumes are cut from in a test, and what a guest does to them. */
-public interface TestedDevices extends Programs {
+public interface TestedDevices extends ProgramRunner {
   /** All names, with those of snapshots that have one. */
   List<String> devices() throws IOException;
 

@@ -14,7 +14,7 @@ class ZfsImportTest {
   private boolean imported;
   private boolean foreign;
 
-  private final Programs host =
+  private final ProgramRunner host =
       argv -> {
         String line = String.join(" ", argv);
         if (line.startsWith("zpool list")) {

@@ -32,14 +32,14 @@ class DirectoryFilesTest {
     return new DirectoryFiles(config.storage(new StorageId("store")).orElseThrow(), file -> {});
   }
 
-  private void write(Receiving to, String text) throws IOException {
+  private void write(PartialFile to, String text) throws IOException {
     to.out().write(text.getBytes(StandardCharsets.UTF_8));
     to.sync();
   }
 
   @Test
   void aFileIsThereWhenItIsWhole() throws IOException {
-    try (Receiving coming = files.receive(Content.ISO, "C:\\my cds\\Débian 13.ISO")) {
+    try (PartialFile coming = files.receive(Content.ISO, "C:\\my cds\\Débian 13.ISO")) {
       write(coming, "half");
       assertThat(files.list(Content.ISO)).isEmpty();
       coming.keep();
@@ -53,7 +53,7 @@ class DirectoryFilesTest {
 
   @Test
   void whatWasInterruptedLeavesNothing() throws IOException {
-    try (Receiving coming = files.receive(Content.ISO, "a.iso")) {
+    try (PartialFile coming = files.receive(Content.ISO, "a.iso")) {
       write(coming, "half");
       assertThat(dir.resolve("cds")).isNotEmptyDirectory();
     }

@@ -25,7 +25,7 @@ import org.quorate.storage.StorageConfig;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.testing.Suite;
 
 /** Proxmox VE's layout on a real btrfs, in a file of the test's own. */
@@ -39,7 +39,7 @@ class SubvolumeTest {
   private Storage storage;
 
   private static void run(String... argv) throws IOException {
-    String said = Programs.REAL.run(List.of(argv));
+    String said = ProgramRunner.REAL.run(List.of(argv));
   }
 
   @BeforeEach

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.process.Program;
-import org.quorate.model.tls.UnprovenTls;
+import org.quorate.model.tls.UnverifiedTls;
 
 /** What is fetched from a web server, here one of the test's own, and where nobody is asked. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -246,7 +246,7 @@ class DownloadTest {
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
     KeyStore both = KeyStore.getInstance(store.toFile(), "secret".toCharArray());
     keys.init(both, "secret".toCharArray());
-    serverTls = UnprovenTls.context(keys.getKeyManagers()).getSocketFactory();
+    serverTls = UnverifiedTls.context(keys.getKeyManagers()).getSocketFactory();
     TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(both);
     trusting = SSLContext.getInstance("TLS");

@@ -17,7 +17,7 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.testing.Suite;
 
 /**
@@ -34,13 +34,13 @@ class IscsiServerTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static String run(String line) throws IOException {
-    return Programs.REAL.run(List.of(line.split(" ", -1))).strip();
+    return ProgramRunner.REAL.run(List.of(line.split(" ", -1))).strip();
   }
 
   private static Storage storage(String type) {
     String text = type + ": san\n\tportal 127.0.0.1\n\ttarget " + TARGET + "\n";
     return IscsiStorage.of(
-        StorageConfig.parse(text).storage(new StorageId("san")).orElseThrow(), Programs.REAL);
+        StorageConfig.parse(text).storage(new StorageId("san")).orElseThrow(), ProgramRunner.REAL);
   }
 
   private static void startServer() throws IOException {

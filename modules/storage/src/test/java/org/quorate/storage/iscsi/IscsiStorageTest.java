@@ -19,7 +19,7 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.image.IscsiUrl;
 
 /** Disks of an iSCSI server; what programs write was recorded with Debian's tgt and libiscsi. */
@@ -109,7 +109,7 @@ class IscsiStorageTest {
 
   @Test
   void aNodeWithoutTheDriverSaysWhatToInstall() {
-    Programs without =
+    ProgramRunner without =
         argv -> {
           throw new IOException("qemu-img failed: qemu-img: Unknown protocol 'iscsi'");
         };
@@ -123,7 +123,7 @@ class IscsiStorageTest {
     Path device = Files.createFile(dir.resolve("sdb"));
     Files.createDirectories(dir.resolve("by-path"));
     Files.createDirectories(dir.resolve("by-id"));
-    Programs host =
+    ProgramRunner host =
         argv -> {
           if (argv.getLast().equals("session")
               && Files.exists(dir.resolve("by-id/scsi-36001405ab"))) {
@@ -152,7 +152,7 @@ class IscsiStorageTest {
     String known =
         "10.0.0.9:3260,1 %1$s\n10.0.1.9:3260,1 %1$s\n10.0.2.9:3260,2 %1$s\n10.0.3.9:3260,1 iqn.x:y\n"
             .formatted(TARGET);
-    Programs host =
+    ProgramRunner host =
         argv -> {
           answer(argv);
           if (argv.contains("10.0.0.9:3260") || argv.contains("session")) {

@@ -18,7 +18,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.block.BlockStorage;
-import org.quorate.storage.block.GroupUsers;
+import org.quorate.storage.block.VolumeGroupUsers;
 import org.quorate.testing.Patience;
 
 class ClusterLockTest {
@@ -45,7 +45,8 @@ class ClusterLockTest {
 
   private BlockStorage.Exclusion of(String id) {
     var storage = CONFIG.storage(new StorageId(id)).orElseThrow();
-    return ClusterLock.of(locks, GroupUsers.of(storage, CONFIG.storages(), new NodeName("node1")));
+    return ClusterLock.of(
+        locks, VolumeGroupUsers.of(storage, CONFIG.storages(), new NodeName("node1")));
   }
 
   private ClusterLock lock(Duration renewal, Duration validity) {

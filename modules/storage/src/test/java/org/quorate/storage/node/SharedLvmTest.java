@@ -25,7 +25,7 @@ import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.testing.Suite;
 
 /**
@@ -111,7 +111,7 @@ class SharedLvmTest {
   }
 
   private static String run(String... argv) throws IOException {
-    return Programs.REAL.run(List.of(argv)).strip();
+    return ProgramRunner.REAL.run(List.of(argv)).strip();
   }
 
   private void allocate(VolumeId volume) throws Exception {

@@ -13,7 +13,7 @@ import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.block.BlockStorage;
-import org.quorate.storage.block.Programs;
+import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.process.BoundedQueries;
 
 /** A storage that lists its volumes is usable, even if it does not report its free space. */
@@ -27,7 +27,7 @@ class VolumeProbeTest {
         StorageConfig.parse("zfspool: store\n\tpool tank\n\tsparse 1\n")
             .storage(VOLUME.storage())
             .orElseThrow();
-    Programs onlyLists =
+    ProgramRunner onlyLists =
         argv -> {
           if (!argv.contains("list")) {
             throw new IOException("permission denied");

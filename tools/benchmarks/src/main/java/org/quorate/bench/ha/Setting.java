@@ -7,7 +7,7 @@ import org.quorate.ha.Step;
 import org.quorate.ha.crm.CrmCommand;
 import org.quorate.ha.crm.CrmMemory;
 import org.quorate.ha.crm.CrmReading;
-import org.quorate.ha.files.ParsedOnce;
+import org.quorate.ha.files.ParseCache;
 import org.quorate.ha.files.Resources;
 import org.quorate.ha.files.StatusJson;
 import org.quorate.ha.scheduling.SchedulerMode;
@@ -34,8 +34,8 @@ final class Setting {
   private final String statusText;
   private final Map<NodeName, String> lrmTexts = new TreeMap<>();
   private final String resourcesText;
-  private final ParsedOnce<String, ManagerStatus> status = new ParsedOnce<>();
-  private final ParsedOnce<String, Resources> resources = new ParsedOnce<>();
+  private final ParseCache<String, ManagerStatus> status = new ParseCache<>();
+  private final ParseCache<String, Resources> resources = new ParseCache<>();
 
   Setting(Size size, Case what, SchedulerMode mode) {
     fleet = new Fleet(size, mode);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import javax.net.ssl.SSLSocket;
-import org.quorate.model.tls.UnprovenTls;
+import org.quorate.model.tls.UnverifiedTls;
 
 /** A connection that stays open, with nothing between a request and its answer that costs. */
 public final class HttpsConnection implements AutoCloseable {
@@ -26,7 +26,7 @@ public final class HttpsConnection implements AutoCloseable {
 
   /** Connects to this port of the node itself, whose own certificate needs no proof there. */
   public HttpsConnection(int port) throws IOException {
-    socket = (SSLSocket) UnprovenTls.context().getSocketFactory().createSocket("127.0.0.1", port);
+    socket = (SSLSocket) UnverifiedTls.context().getSocketFactory().createSocket("127.0.0.1", port);
     socket.setTcpNoDelay(true);
     in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
   }

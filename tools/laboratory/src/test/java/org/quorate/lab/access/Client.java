@@ -18,7 +18,7 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.process.Waiting;
-import org.quorate.model.tls.UnprovenTls;
+import org.quorate.model.tls.UnverifiedTls;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -33,7 +33,7 @@ record Client(String name, Map<String, String> credentials, LabNode entry) {
   static final Duration LIMIT = Duration.ofMinutes(3);
 
   /** The lab's nodes listen on the loopback interface of the test's own network namespace. */
-  private static final SSLSocketFactory TLS = UnprovenTls.context().getSocketFactory();
+  private static final SSLSocketFactory TLS = UnverifiedTls.context().getSocketFactory();
 
   private static final String BOUNDARY = "quorate-lab-upload";
 

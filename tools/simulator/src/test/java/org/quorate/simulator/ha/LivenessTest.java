@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.quorate.ha.Attendance;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.PresenceHistory;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
@@ -101,8 +101,8 @@ class LivenessTest {
   private static BrokenRules watchingNobody() {
     return new BrokenRules() {
       @Override
-      public Attendance attendance(Attendance really) {
-        return Attendance.UNKNOWN;
+      public PresenceHistory attendance(PresenceHistory really) {
+        return PresenceHistory.UNKNOWN;
       }
     };
   }
@@ -204,8 +204,8 @@ class LivenessTest {
   private static BrokenRules knowingNoPlaces() {
     return new BrokenRules() {
       @Override
-      public StartPlaces starts(StartPlaces really) {
-        return StartPlaces.NONE;
+      public StartConstraints starts(StartConstraints really) {
+        return StartConstraints.NONE;
       }
     };
   }

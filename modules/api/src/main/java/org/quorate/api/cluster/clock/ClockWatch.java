@@ -20,7 +20,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
-import org.quorate.api.OtherNodes;
+import org.quorate.api.NodeForwarder;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Request;
@@ -49,7 +49,7 @@ public final class ClockWatch implements MethodSet, Closeable {
 
   private final NodeName self;
   private final Supplier<List<NodeName>> members;
-  private final OtherNodes others;
+  private final NodeForwarder others;
   private final InstantSource clock;
   private final BiConsumer<ClockOffset.Level, String> log;
   private final Thread thread = Thread.ofPlatform().daemon().name("clocks").unstarted(this::run);
@@ -67,7 +67,7 @@ public final class ClockWatch implements MethodSet, Closeable {
   public ClockWatch(
       NodeName self,
       Supplier<List<NodeName>> members,
-      OtherNodes others,
+      NodeForwarder others,
       InstantSource clock,
       BiConsumer<ClockOffset.Level, String> log) {
     this.self = self;

@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.quorate.clusterfs.difference.Difference;
+import org.quorate.clusterfs.difference.UnifiedDiff;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
 
@@ -56,7 +56,7 @@ public final class NetworkFiles {
     Optional<String> changed = read(wanted);
     return changed.isEmpty()
         ? ""
-        : Difference.of(
+        : UnifiedDiff.of(
                 "etc/network/interfaces",
                 view.apply(applied()).getBytes(StandardCharsets.UTF_8),
                 view.apply(changed.get()).getBytes(StandardCharsets.UTF_8))

@@ -14,7 +14,7 @@ import org.quorate.api.disclosure.InterfacesView;
 import org.quorate.api.host.HostCommands;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +88,7 @@ public final class Reload {
       throw new IOException("this node no longer saw " + lost);
     } catch (IOException | InterruptedException failed) {
       back();
-      Whole.run(() -> reconnect(log));
+      Uninterruptible.run(() -> reconnect(log));
       log.line("the configuration from before is in place again; the changes still wait");
       throw failed;
     }
@@ -131,7 +131,7 @@ public final class Reload {
 
   private void back() throws IOException {
     files.restore();
-    var unused = Whole.get(() -> host.run(List.of("ifreload", "--all")));
+    var unused = Uninterruptible.get(() -> host.run(List.of("ifreload", "--all")));
   }
 
   /** Ends what a daemon began that did not live to see it: what cost the node its quorum goes. */

@@ -68,20 +68,20 @@ public final class PmxcfsClient implements ClusterDaemon {
     if (info.node(off).filter(ClusterNode::member).isPresent()) {
       throw new InvalidInput("'" + off + "' is here: there is nothing to go on without");
     }
-    LastActed last = new FileLooks(etcPve, List.of()).look().lastActed();
+    LastActiveNodes last = new FilePoller(etcPve, List.of()).look().lastActed();
     Set<NodeName> rest =
         new TreeSet<>(last.nodes().isEmpty() ? last.votes().keySet() : last.nodes());
     if (!rest.remove(off)) {
       throw new InvalidInput("nobody waits for '" + off + "'");
     }
     rest.add(info.node());
-    ActingNodes.write(etcPve.resolve(LastActed.PATH), rest);
+    GuardedMembership.write(etcPve.resolve(LastActiveNodes.PATH), rest);
   }
 
   @Override
   public Events watch(Consumer<ClusterEvent> listener) {
     return new PmxcfsEvents(
-            new FileLooks(etcPve, watched), new ActingNodes(etcPve, acts, say), listener)
+            new FilePoller(etcPve, watched), new GuardedMembership(etcPve, acts, say), listener)
         .start();
   }
 

@@ -38,8 +38,8 @@ final class PmxcfsEvents implements ClusterDaemon.Events {
   /** Guests of a lost node are usually recovered by then. */
   private static final long URGENT_MS = 20_000;
 
-  private final FileLooks looks;
-  private final ActingNodes acting;
+  private final FilePoller looks;
+  private final GuardedMembership acting;
   private final Consumer<ClusterEvent> listener;
   private final ExecutorService events =
       Executors.newSingleThreadExecutor(
@@ -68,7 +68,7 @@ final class PmxcfsEvents implements ClusterDaemon.Events {
 
   private record Corosync(boolean quorate, Set<Integer> present) {}
 
-  PmxcfsEvents(FileLooks looks, ActingNodes acting, Consumer<ClusterEvent> listener) {
+  PmxcfsEvents(FilePoller looks, GuardedMembership acting, Consumer<ClusterEvent> listener) {
     this.looks = looks;
     this.acting = acting;
     this.listener = listener;
@@ -122,7 +122,7 @@ final class PmxcfsEvents implements ClusterDaemon.Events {
     try {
       while (true) {
         try {
-          FileLooks.Seen seen = looks.look();
+          FilePoller.Seen seen = looks.look();
           soon(() -> seen(seen));
           acting.write();
         } catch (IOException away) {
@@ -157,7 +157,7 @@ final class PmxcfsEvents implements ClusterDaemon.Events {
     tellInfo();
   }
 
-  private void seen(FileLooks.Seen seen) {
+  private void seen(FilePoller.Seen seen) {
     members = seen.members();
     acting.read(seen.lastActed());
     tellInfo();

@@ -101,7 +101,7 @@ public final class History implements AutoCloseable {
   }
 
   /** The changes of a path (no leading slash), newest first. */
-  public List<Stored> list(String path, int limit) throws IOException {
+  public List<StoredRevision> list(String path, int limit) throws IOException {
     return ask(store -> store.list(path, limit));
   }
 

@@ -23,7 +23,7 @@ import org.quorate.clusterfs.BoundedMap;
 import org.quorate.clusterfs.FileState;
 import org.quorate.clusterfs.history.Caller;
 import org.quorate.clusterfs.history.Revision;
-import org.quorate.clusterfs.history.store.Stored.Kind;
+import org.quorate.clusterfs.history.store.StoredRevision.Kind;
 import org.quorate.clusterfs.sqlite.PrivateDatabase;
 import org.quorate.clusterfs.wire.RawText;
 import org.sqlite.SQLiteConfig.SynchronousMode;
@@ -249,13 +249,13 @@ final class HistoryStore implements AutoCloseable {
   }
 
   /** The changes of a path, newest first. */
-  List<Stored> list(String path, int limit) throws IOException {
+  List<StoredRevision> list(String path, int limit) throws IOException {
     try (PreparedStatement query =
         connection.prepareStatement(
             "SELECT " + COLUMNS + " FROM change WHERE path = ? ORDER BY number DESC LIMIT ?")) {
       query.setBytes(1, RawText.encode(path));
       query.setInt(2, limit);
-      List<Stored> out = new ArrayList<>();
+      List<StoredRevision> out = new ArrayList<>();
       try (ResultSet rows = query.executeQuery()) {
         while (rows.next()) {
           out.add(stored(rows));
@@ -281,7 +281,7 @@ final class HistoryStore implements AutoCloseable {
       Optional<Content> found = Optional.empty();
       try (ResultSet row = query.executeQuery()) {
         if (row.next()) {
-          Stored stored = stored(row);
+          StoredRevision stored = stored(row);
           byte[] compressed = row.getBytes(14);
           long previous = row.getLong(15);
           found =
@@ -306,10 +306,10 @@ final class HistoryStore implements AutoCloseable {
         : Optional.of(Compressed.content(compressed, Math.toIntExact(size)));
   }
 
-  private static Stored stored(ResultSet row) throws SQLException {
+  private static StoredRevision stored(ResultSet row) throws SQLException {
     String user = row.getString(8);
     String program = row.getString(9);
-    return new Stored(
+    return new StoredRevision(
         row.getLong(1),
         RawText.decode(row.getBytes(2)),
         Kind.valueOf(row.getString(3)),

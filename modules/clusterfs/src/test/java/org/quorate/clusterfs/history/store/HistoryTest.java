@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.history.Caller;
 import org.quorate.clusterfs.history.Changes;
-import org.quorate.clusterfs.history.store.Stored.Kind;
+import org.quorate.clusterfs.history.store.StoredRevision.Kind;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -64,13 +64,15 @@ class HistoryTest {
     tell(tree.append("a", "one\n"));
     tell(tree.replace("a", "two\n"));
     tell(tree.delete("a"));
-    List<Stored> changes = history.list("a", 10);
+    List<StoredRevision> changes = history.list("a", 10);
     assertThat(changes)
-        .extracting(Stored::kind)
+        .extracting(StoredRevision::kind)
         .containsExactly(Kind.REMOVED, Kind.CHANGED, Kind.CREATED);
-    assertThat(changes).extracting(Stored::caller).allMatch(c -> c.orElseThrow().equals(VIM));
-    assertThat(changes).extracting(Stored::writer).containsOnly(1);
-    assertThat(changes).extracting(Stored::size).containsExactly(0L, 4L, 4L);
+    assertThat(changes)
+        .extracting(StoredRevision::caller)
+        .allMatch(c -> c.orElseThrow().equals(VIM));
+    assertThat(changes).extracting(StoredRevision::writer).containsOnly(1);
+    assertThat(changes).extracting(StoredRevision::size).containsExactly(0L, 4L, 4L);
     assertThat(content("a", changes.get(0).number())).isEqualTo("-");
     assertThat(content("a", changes.get(1).number())).isEqualTo("two\n");
     assertThat(content("a", changes.get(2).number())).isEqualTo("one\n");
@@ -86,8 +88,8 @@ class HistoryTest {
     tree.create("old");
     tree.append("old", "before\n");
     tell(tree.replace("old", "after\n"));
-    List<Stored> changes = history.list("old", 10);
-    assertThat(changes).extracting(Stored::kind).containsExactly(Kind.CHANGED, Kind.FOUND);
+    List<StoredRevision> changes = history.list("old", 10);
+    assertThat(changes).extracting(StoredRevision::kind).containsExactly(Kind.CHANGED, Kind.FOUND);
     assertThat(content("old", changes.get(1).number())).isEqualTo("before\n");
     assertThat(changes.get(1).caller()).as("nobody knows").isEmpty();
   }
@@ -103,7 +105,7 @@ class HistoryTest {
     assertThat(history.list("b\udcff", 10))
         .as("a name that is no text")
         .singleElement()
-        .extracting(Stored::other)
+        .extracting(StoredRevision::other)
         .isEqualTo("a");
     assertThat(
             PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve("history.db"))))

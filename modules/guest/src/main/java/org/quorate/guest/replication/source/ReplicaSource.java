@@ -45,7 +45,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.Volume;
@@ -337,7 +337,7 @@ public final class ReplicaSource {
           group.prepare();
         }
       } finally { // what the other node is told next must not overtake this
-        peer = Whole.resultOf(listening);
+        peer = Uninterruptible.resultOf(listening);
       }
     }
   }

@@ -27,7 +27,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.node.Storages;
@@ -204,7 +204,7 @@ public final class Replication {
 
   /** As {@link ReplicaHost#holding}, on the node that keeps it. */
   public Holding holding(VmId guest) throws IOException {
-    return Whole.get(() -> localReplicas.holding(guest));
+    return Uninterruptible.get(() -> localReplicas.holding(guest));
   }
 
   /** As {@link ReplicaHost#open}, on the node that keeps it. */

@@ -21,7 +21,7 @@ import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
-import org.quorate.model.process.Whole;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.testing.Suite;
 
 /** A guest that changes its memory faster than it is sent goes over first, and the rest follows. */
@@ -87,7 +87,7 @@ class PostCopyTest extends TwoNodes {
           @Override
           public Resumption resume(Migration migration) throws IOException {
             await().atMost(LIMIT).until(() -> NODE2.equals(source.everywhere().get(VM)));
-            Whole.run(() -> leaving.execute("migrate-pause", Map.of()));
+            Uninterruptible.run(() -> leaving.execute("migrate-pause", Map.of()));
             return super.resume(migration);
           }
         });

@@ -15,7 +15,7 @@ import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.AgentTimeout;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.ha.locks.LockStore;
 
@@ -32,7 +32,7 @@ public final class DeviceQueue {
   private static final Duration END_MAX = Duration.ofSeconds(5);
 
   private static final AgentResult CANCELLED =
-      new AgentResult(AgentSaid.UNKNOWN, "cancelled", Duration.ZERO);
+      new AgentResult(AgentOutcome.UNKNOWN, "cancelled", Duration.ZERO);
 
   /** Starts an agent; {@link AgentRunner#start} has the promises. */
   @FunctionalInterface

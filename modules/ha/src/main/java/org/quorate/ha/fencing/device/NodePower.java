@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.FenceAction;
@@ -131,12 +131,12 @@ public final class NodePower {
   private void requireOff(FenceSwitch one, FenceAction action)
       throws IOException, InterruptedException {
     AgentResult result = queue.run(one, action, () -> false);
-    if (result.said() != AgentSaid.OFF) {
+    if (result.said() != AgentOutcome.OFF) {
       throw new IOException(
           "'%s' %s"
               .formatted(
                   one.name(),
-                  result.said() == AgentSaid.ON
+                  result.said() == AgentOutcome.ON
                       ? "still reports 'on'"
                       : "failed: " + result.detail()));
     }
@@ -170,7 +170,7 @@ public final class NodePower {
   }
 
   public static boolean allOn(List<Answer> answers) {
-    return answers.stream().allMatch(answer -> answer.result().said() == AgentSaid.ON);
+    return answers.stream().allMatch(answer -> answer.result().said() == AgentOutcome.ON);
   }
 
   /** Records an operator's word that an absent node is off; it counts as proof. */

@@ -20,16 +20,16 @@ import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.Absence;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.FencePolicy;
 import org.quorate.fencing.ledger.Ledger;
 import org.quorate.fencing.ledger.LedgerCommand;
 import org.quorate.fencing.ledger.LedgerInput;
 import org.quorate.fencing.ledger.LedgerMachine;
-import org.quorate.fencing.ledger.Moment;
+import org.quorate.fencing.ledger.LinkReachability;
 import org.quorate.fencing.ledger.Proof;
-import org.quorate.fencing.ledger.Reach;
+import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.LockName;
 import org.quorate.ha.fencing.FencingDuty;
 import org.quorate.ha.fencing.Loss;
@@ -70,7 +70,7 @@ public final class Fencer implements AutoCloseable {
       boolean unguarded,
       @Nullable Set<String> provenWith,
       long provenAtMs,
-      Reach reach,
+      LinkReachability reach,
       long readAtMs) {}
 
   /**
@@ -108,9 +108,9 @@ public final class Fencer implements AutoCloseable {
             FenceStates.NONE,
             Sites.NONE);
 
-    private Reach reach(NodeName lost) {
+    private LinkReachability reach(NodeName lost) {
       Told known = told.get(lost);
-      return known == null ? Reach.UNKNOWN : known.reach();
+      return known == null ? LinkReachability.UNKNOWN : known.reach();
     }
 
     private Set<String> digests(NodeName lost) {
@@ -127,9 +127,9 @@ public final class Fencer implements AutoCloseable {
   private final LedgerMachine machine;
   private final Agents agents;
   private final DeviceQueue queue;
-  private final Releases releases;
+  private final CephLockRelease releases;
   private final LedgerWriter writer;
-  private final Supplier<Moment> clock;
+  private final Supplier<Timestamp> clock;
   private final Runnable wake;
   private final Runnable proofChanged;
 
@@ -173,7 +173,7 @@ public final class Fencer implements AutoCloseable {
       Agents agents,
       DeviceQueue queue,
       HaFiles files,
-      Supplier<Moment> clock,
+      Supplier<Timestamp> clock,
       Runnable wake,
       Runnable proofChanged) {
     this.self = self;
@@ -181,7 +181,7 @@ public final class Fencer implements AutoCloseable {
     this.machine = new LedgerMachine(self, policy);
     this.agents = agents;
     this.queue = queue;
-    this.releases = new Releases(agents);
+    this.releases = new CephLockRelease(agents);
     this.writer = new LedgerWriter(files, self);
     this.clock = clock;
     this.wake = wake;
@@ -240,7 +240,7 @@ public final class Fencer implements AutoCloseable {
    * @return when the next round is due at the latest
    */
   public Duration round(Reading reading) {
-    Moment now = clock.get();
+    Timestamp now = clock.get();
     Optional<ClusterInfo> info = reading.info();
     boolean quorate = info.isPresent() && info.get().quorate();
     duty =
@@ -320,7 +320,7 @@ public final class Fencer implements AutoCloseable {
   }
 
   /** What was read before the loss does not count: the node may have promised more since. */
-  private void promised(NodeName node, @Nullable Told told, Moment now) {
+  private void promised(NodeName node, @Nullable Told told, Timestamp now) {
     Ledger ledger = ledgers.get(node);
     Absence absence = ledger == null ? null : ledger.absence();
     if (told != null && absence != null && told.readAtMs() > absence.sinceMs()) {
@@ -350,7 +350,7 @@ public final class Fencer implements AutoCloseable {
             .toList());
   }
 
-  private void step(NodeName node, LedgerInput input, Moment now) {
+  private void step(NodeName node, LedgerInput input, Timestamp now) {
     Ledger before = ledgers.get(node);
     if (before == null) {
       return;
@@ -396,7 +396,7 @@ public final class Fencer implements AutoCloseable {
               .filter(one -> one.name().equals(run.device()))
               .findFirst();
       if (device.isEmpty()) {
-        answered(key, AgentSaid.UNKNOWN, "the device is gone from ha/fence.cfg");
+        answered(key, AgentOutcome.UNKNOWN, "the device is gone from ha/fence.cfg");
       } else {
         inbox.add(new Message(key.node(), new LedgerInput.AgentQueued(key.run())));
         running.put(
@@ -421,7 +421,7 @@ public final class Fencer implements AutoCloseable {
     toStart.clear();
   }
 
-  private void answered(RunKey key, AgentSaid said, String detail) {
+  private void answered(RunKey key, AgentOutcome said, String detail) {
     tell(key.node(), new LedgerInput.AgentAnswered(key.run(), said, detail));
   }
 
@@ -452,7 +452,7 @@ public final class Fencer implements AutoCloseable {
     }
   }
 
-  private Duration pause(Moment now) {
+  private Duration pause(Timestamp now) {
     long due = duty.askAgainAtMs().orElse(Long.MAX_VALUE);
     for (Ledger ledger : ledgers.values()) {
       due = Math.min(due, ledger.wakeAtMs(policy));

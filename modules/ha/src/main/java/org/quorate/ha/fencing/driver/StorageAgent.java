@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.fencing.storage.StorageFence;
 import org.quorate.model.InvalidInput;
@@ -91,7 +91,7 @@ public final class StorageAgent {
   private AgentResult run(FenceSwitch device, FenceAction action) {
     long began = System.nanoTime();
     String node = device.options().getOrDefault(NODE, "");
-    AgentSaid said = AgentSaid.UNKNOWN;
+    AgentOutcome said = AgentOutcome.UNKNOWN;
     String detail = "";
     try {
       StorageFence fence = fence(device.name());
@@ -101,10 +101,10 @@ public final class StorageAgent {
               new TreeSet<>(List.of(device.options().getOrDefault("disks", "").split(" ", -1)));
           disks.remove("");
           fence.refuse(node, disks);
-          said = AgentSaid.OFF;
+          said = AgentOutcome.OFF;
         }
         case ON -> detail = "a storage cannot power a node on";
-        case STATUS -> said = fence.refuses(node) ? AgentSaid.OFF : AgentSaid.ON;
+        case STATUS -> said = fence.refuses(node) ? AgentOutcome.OFF : AgentOutcome.ON;
       }
     } catch (IOException | RuntimeException failed) {
       detail = String.valueOf(failed.getMessage());

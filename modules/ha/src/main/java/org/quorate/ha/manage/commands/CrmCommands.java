@@ -14,7 +14,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.Evacuation;
-import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
@@ -265,7 +265,7 @@ public final class CrmCommands implements HaRequests {
 
   /** A guest with replicated disks moves only to a replica, and so do those that follow it. */
   private void refuseUnlessReplicated(MigrationImpact migration, String how) throws IOException {
-    ReplicaPlaces replicas = new ReplicaFiles(resources.files()).read();
+    ReplicaPlacement replicas = new ReplicaFiles(resources.files()).read();
     NodeName target = migration.target();
     Optional<String> error = replicas.migrationError(migration.sid(), target);
     for (ServiceId follower : migration.followers()) {

@@ -15,7 +15,7 @@ import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceEntry;
 import org.quorate.fencing.agent.FenceFile;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.ha.fencing.device.DeviceChecker;
@@ -161,7 +161,7 @@ public final class FenceDeviceReports {
       throws IOException, InterruptedException {
     DeviceChecker.Outcome outcome = control.checker().check(node, one);
     DeviceCheck check = outcome.record().check();
-    boolean answered = outcome.answer().said() != AgentSaid.UNKNOWN;
+    boolean answered = outcome.answer().said() != AgentOutcome.UNKNOWN;
     Map<String, Object> row = row(node, one.name(), check.state().label());
     putAnswer(row, outcome.answer());
     row.put("passed", answered && check.verified() ? 1 : 0);
@@ -189,7 +189,7 @@ public final class FenceDeviceReports {
       FenceSwitch other = one.with("lanplus", "1").with(CIPHER, cipher);
       if (!other.equals(one)
           && control.queue().run(other, FenceAction.STATUS, () -> false).said()
-              != AgentSaid.UNKNOWN) {
+              != AgentOutcome.UNKNOWN) {
         return Optional.of(cipher);
       }
     }
@@ -214,7 +214,7 @@ public final class FenceDeviceReports {
       }
       for (FenceSwitch device : its) {
         AgentResult power = control.checker().check(node.name(), device).answer();
-        all &= power.said() != AgentSaid.UNKNOWN;
+        all &= power.said() != AgentOutcome.UNKNOWN;
         say.accept(node.name() + ": " + device.name() + " says " + text(power));
       }
     }

@@ -14,7 +14,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.Evidence;
 import org.quorate.ha.fencing.device.DeviceChecker;
 import org.quorate.ha.fencing.device.FenceControl;
@@ -90,7 +90,7 @@ public final class PowerCommands {
                       "'%s' %s"
                           .formatted(
                               one.device().name(),
-                              one.result().said() == AgentSaid.ON
+                              one.result().said() == AgentOutcome.ON
                                   ? "is on"
                                   : "failed: " + one.result().detail()))
               .collect(Collectors.joining("; ", failure + ": ", "")));
@@ -122,12 +122,12 @@ public final class PowerCommands {
   private static List<FenceSwitch> mayBeBooting(List<NodePower.Answer> answers) {
     int lastOn =
         answers.stream()
-            .filter(one -> one.result().said() == AgentSaid.ON)
+            .filter(one -> one.result().said() == AgentOutcome.ON)
             .mapToInt(one -> one.device().priority())
             .max()
             .orElse(Integer.MIN_VALUE);
     return answers.stream()
-        .filter(one -> one.result().said() == AgentSaid.UNKNOWN)
+        .filter(one -> one.result().said() == AgentOutcome.UNKNOWN)
         .map(NodePower.Answer::device)
         .filter(one -> one.priority() < lastOn)
         .toList();
@@ -256,7 +256,7 @@ public final class PowerCommands {
             .orElseThrow(() -> Refused.parameter("device", "it is no fence device of " + node));
     for (FenceSwitch one : level) {
       DeviceChecker.Outcome outcome = control.checker().check(node, one);
-      if (outcome.answer().said() != AgentSaid.ON) {
+      if (outcome.answer().said() != AgentOutcome.ON) {
         throw new Refused(
             "cannot %s: %s"
                 .formatted(what, outcome.record().warning().orElse(outcome.answer().detail())));

@@ -11,9 +11,9 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.forecast.Capacity;
+import org.quorate.ha.forecast.FailoverTarget;
 import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.ForecastData;
-import org.quorate.ha.forecast.Promise;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -122,7 +122,7 @@ public final class AdmissionControl {
     }
   }
 
-  private static int interest(Promise promise) {
+  private static int interest(FailoverTarget promise) {
     return Math.max(NODES_OF_INTEREST, promise.nodes());
   }
 
@@ -133,7 +133,7 @@ public final class AdmissionControl {
    */
   public void admit(ServiceId sid) {
     Optional<String> objection;
-    Promise promise;
+    FailoverTarget promise;
     try {
       promise = files.promise();
       if (promise.nodes() == 0) {
@@ -152,7 +152,7 @@ public final class AdmissionControl {
   }
 
   public Map<String, Object> data() throws IOException {
-    Promise promise = files.promise();
+    FailoverTarget promise = files.promise();
     Capacity capacity = Capacity.of(situation(), interest(promise));
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("absorbs", capacity.nodes());
@@ -169,7 +169,7 @@ public final class AdmissionControl {
   }
 
   /** The capacity for people; {@code broken promise} comes first where there is one. */
-  static String sentence(Capacity capacity, Promise promise) {
+  static String sentence(Capacity capacity, FailoverTarget promise) {
     String promised =
         promise.nodes() == 0
             ? ""
@@ -182,7 +182,7 @@ public final class AdmissionControl {
   /** For a list, which must not wait. */
   public String status() throws InterruptedException {
     try {
-      Promise promise = files.promise();
+      FailoverTarget promise = files.promise();
       return capacity()
           .map(answer -> sentence(answer.capacity(), promise) + age(answer))
           .orElse("is being found out");

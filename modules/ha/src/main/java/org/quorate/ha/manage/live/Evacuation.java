@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterView;
-import org.quorate.ha.explain.NodeSentences;
+import org.quorate.ha.explain.NodeText;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.situation.GuestText;
@@ -149,7 +149,7 @@ public final class Evacuation {
       List<String> found =
           error.isPresent() ? List.of(error.get()) : obstacles.of(sid, text, other);
       if (found.isEmpty()) {
-        return NodeSentences.mayMove(situation, sid)
+        return NodeText.mayMove(situation, sid)
             ? ""
             : "no other node may take it, see 'ha-manager why " + sid + "'";
       }

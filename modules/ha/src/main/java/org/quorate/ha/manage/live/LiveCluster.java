@@ -13,7 +13,7 @@ import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.files.NodeLoads;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.files.StartReportJson;
-import org.quorate.ha.files.StorageAbsences;
+import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.scheduling.NodeLoad;
 import org.quorate.ha.status.StartReport;
 import org.quorate.model.NodeName;
@@ -45,9 +45,9 @@ public final class LiveCluster implements SituationFiles.Live {
   }
 
   @Override
-  public Optional<StorageAbsences> absences(NodeName node) {
+  public Optional<StorageOutages> absences(NodeName node) {
     return online(node).orElse(false)
-        ? view.published(node, StorageAbsences.KEY).flatMap(StorageAbsences::parse)
+        ? view.published(node, StorageOutages.KEY).flatMap(StorageOutages::parse)
         : Optional.empty();
   }
 

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.HealthJson;
-import org.quorate.ha.probe.ShownHealth;
+import org.quorate.ha.probe.PublishedHealth;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -14,7 +14,7 @@ public final class ProbeResults {
   private ProbeResults() {}
 
   /** A guest as the node that runs it sees it. */
-  public record Seen(NodeName node, ShownHealth guest) {}
+  public record Seen(NodeName node, PublishedHealth guest) {}
 
   /** What the nodes that are there show. */
   public static Map<ServiceId, Seen> seen(ClusterView cluster) {

@@ -12,14 +12,14 @@ import org.quorate.ha.explain.Downtime;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.TieFiles;
 import org.quorate.ha.manage.live.LiveCluster;
-import org.quorate.ha.placement.HostTies;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.placement.HostConstraints;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.ha.status.StartReport;
-import org.quorate.ha.watch.SignOfLife;
+import org.quorate.ha.watch.Heartbeat;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -56,7 +56,7 @@ final class Downtimes {
       return Optional.empty();
     }
     NodeName node = record.node();
-    Map<ServiceId, HostTies> ties =
+    Map<ServiceId, HostConstraints> ties =
         record.state() == ServiceState.RECOVERY
             ? new TieFiles(files).read(Map.of(sid, config), home -> true)
             : Map.of();
@@ -69,14 +69,14 @@ final class Downtimes {
             state
                 .filter(guest -> !guest.executes())
                 .map(guest -> guest.reason().orElse("QEMU reports '" + guest.qmpStatus() + "'")));
-    return Downtime.of(sid, record, config, new StartPlaces(ties, reports), observed);
+    return Downtime.of(sid, record, config, new StartConstraints(ties, reports), observed);
   }
 
   private boolean isSilent(NodeName node) throws IOException {
     Boolean known = silent.get(node);
     if (known == null) {
       long seen =
-          SignOfLife.latest(writtenSeconds(node), cluster.published(node, SignOfLife.AGENT.key()));
+          Heartbeat.latest(writtenSeconds(node), cluster.published(node, Heartbeat.AGENT.key()));
       known = nowSeconds - seen > HaStatus.STALE_SECONDS;
       silent.put(node, known);
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.manage.live.ProbeResults;
 import org.quorate.ha.order.StartWait;
-import org.quorate.ha.probe.ShownHealth;
+import org.quorate.ha.probe.PublishedHealth;
 import org.quorate.ha.readiness.ProbeUrls;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
@@ -57,7 +57,7 @@ final class ExtraStatusRows {
     return rows;
   }
 
-  private Map<String, Object> probe(NodeName node, ShownHealth guest) {
+  private Map<String, Object> probe(NodeName node, PublishedHealth guest) {
     String text = "%s (%s, %s)".formatted(guest.sid(), node, guest.sentence(now.getEpochSecond()));
     Map<String, Object> row = HaStatus.row("probe", "probe:" + guest.sid(), node, text);
     row.put("sid", guest.sid().toString());

@@ -15,13 +15,13 @@ import java.util.TreeSet;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.explain.Explainer;
 import org.quorate.ha.explain.Explanation;
 import org.quorate.ha.explain.FailoverLimits;
-import org.quorate.ha.explain.NodeSentences;
-import org.quorate.ha.explain.Past;
-import org.quorate.ha.explain.ProbeSentences;
-import org.quorate.ha.explain.Why;
-import org.quorate.ha.files.ChronicleJson;
+import org.quorate.ha.explain.NodeText;
+import org.quorate.ha.explain.PastDecision;
+import org.quorate.ha.explain.ProbeText;
+import org.quorate.ha.files.DecisionLogJson;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HealthJson;
 import org.quorate.ha.files.LedgerFile;
@@ -29,16 +29,16 @@ import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.ForecastData;
+import org.quorate.ha.forecast.ForecastTimings;
 import org.quorate.ha.forecast.Forecasts;
-import org.quorate.ha.forecast.Pace;
 import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.live.ProbeResults;
 import org.quorate.ha.probe.HealthCheck;
-import org.quorate.ha.probe.ShownHealth;
+import org.quorate.ha.probe.PublishedHealth;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.ManagerStatus;
-import org.quorate.ha.watch.SignOfLife;
+import org.quorate.ha.watch.Heartbeat;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -64,14 +64,14 @@ public final class HaInsights {
   }
 
   /** Foreign daemons in the cluster work in rounds. */
-  Pace pace() {
-    return cluster.info().foreign() ? Pace.ROUNDS : Pace.WATCHING;
+  ForecastTimings pace() {
+    return cluster.info().foreign() ? ForecastTimings.ROUNDS : ForecastTimings.WATCHING;
   }
 
   public Map<String, Object> why(ServiceId sid) throws IOException {
     Situation situation = situation();
-    Why.Facts facts =
-        new Why.Facts(
+    Explainer.Facts facts =
+        new Explainer.Facts(
             files.resourcesConfig().sections().stream()
                 .anyMatch(section -> (section.type() + ":" + section.id()).equals(sid.toString())),
             masterIsActive(situation.status()),
@@ -86,7 +86,7 @@ public final class HaInsights {
             now(),
             new Downtimes(files, cluster, clock.instant())
                 .of(sid, situation.status().services().get(sid), situation.services().get(sid)));
-    Map<String, Object> data = data(Why.of(situation, sid, facts));
+    Map<String, Object> data = data(Explainer.of(situation, sid, facts));
     FailoverLimits.of(situation, sid).ifPresent(why -> data.put("no-failover", why));
     return data;
   }
@@ -104,8 +104,8 @@ public final class HaInsights {
       return false;
     }
     long seen =
-        SignOfLife.latest(
-            status.timestampSeconds(), cluster.published(master, SignOfLife.MANAGER.key()));
+        Heartbeat.latest(
+            status.timestampSeconds(), cluster.published(master, Heartbeat.MANAGER.key()));
     return now() - seen <= SILENT_SECONDS;
   }
 
@@ -113,7 +113,7 @@ public final class HaInsights {
     return clock.instant().getEpochSecond();
   }
 
-  private Optional<ProbeSentences.Facts> probe(ServiceId sid) throws IOException {
+  private Optional<ProbeText.Facts> probe(ServiceId sid) throws IOException {
     HealthCheck check = files.probes().checks().get(sid);
     if (check == null) {
       return Optional.empty();
@@ -126,9 +126,9 @@ public final class HaInsights {
               .filter(action -> action.service().equals(sid))
               .count();
     }
-    Optional<ShownHealth> seen =
+    Optional<PublishedHealth> seen =
         Optional.ofNullable(ProbeResults.seen(cluster).get(sid)).map(ProbeResults.Seen::guest);
-    return Optional.of(new ProbeSentences.Facts(check, seen, actions));
+    return Optional.of(new ProbeText.Facts(check, seen, actions));
   }
 
   private Map<NodeName, Long> lostForSeconds() throws IOException {
@@ -151,16 +151,16 @@ public final class HaInsights {
   }
 
   /** What all nodes remember of the service. */
-  private List<Past> past(ServiceId sid) {
-    List<Past> all = new ArrayList<>();
+  private List<PastDecision> past(ServiceId sid) {
+    List<PastDecision> all = new ArrayList<>();
     for (ClusterNode node : cluster.info().nodes()) {
       cluster
-          .published(node.name(), ChronicleJson.KEY)
-          .map(ChronicleJson::parse)
+          .published(node.name(), DecisionLogJson.KEY)
+          .map(DecisionLogJson::parse)
           .ifPresent(
               its -> its.stream().filter(one -> one.service().equals(sid)).forEach(all::add));
     }
-    all.sort(Comparator.comparingLong(Past::wallSeconds));
+    all.sort(Comparator.comparingLong(PastDecision::wallSeconds));
     return all;
   }
 
@@ -186,7 +186,7 @@ public final class HaInsights {
     return data;
   }
 
-  private static Map<String, Object> line(NodeSentences.Line line) {
+  private static Map<String, Object> line(NodeText.Line line) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("node", line.node().value());
     data.put("current", line.current() ? 1 : 0);

@@ -35,7 +35,7 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
-import org.quorate.ha.watch.SignOfLife;
+import org.quorate.ha.watch.Heartbeat;
 import org.quorate.ha.watchdog.WatchdogState;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -152,7 +152,7 @@ public final class HaStatus {
   }
 
   private Map<String, Object> master(NodeName master, ManagerStatus status) {
-    long seen = seen(SignOfLife.MANAGER, master, status.timestampSeconds());
+    long seen = seen(Heartbeat.MANAGER, master, status.timestampSeconds());
     String state = isIdle(status) ? "idle" : age(seen).orElse("active");
     Map<String, Object> row =
         row("master", "master", master, master + " (" + state + ", " + time(seen) + ")");
@@ -165,7 +165,7 @@ public final class HaStatus {
     NodeName master = status.masterNode();
     return master != null
         && status.services().isEmpty()
-        && age(seen(SignOfLife.MANAGER, master, status.timestampSeconds())).isPresent();
+        && age(seen(Heartbeat.MANAGER, master, status.timestampSeconds())).isPresent();
   }
 
   private Map<String, Object> fencing(@Nullable NodeName master, ManagerStatus status)
@@ -194,7 +194,7 @@ public final class HaStatus {
     if (lrm == null) {
       return row("lrm", "lrm:" + node, node, node + " (unable to read lrm status)");
     }
-    long seen = seen(SignOfLife.AGENT, node, lrm.timestampSeconds());
+    long seen = seen(Heartbeat.AGENT, node, lrm.timestampSeconds());
     boolean emptied =
         lrm.mode() == LrmMode.MAINTENANCE || status.maintenanceRequests().contains(node);
     List<Evacuation.Guest> left = emptied ? evacuation.left(node) : List.of();
@@ -233,8 +233,8 @@ public final class HaStatus {
     };
   }
 
-  private long seen(SignOfLife sign, NodeName node, long fileSeconds) {
-    return SignOfLife.latest(fileSeconds, view.published(node, sign.key()));
+  private long seen(Heartbeat sign, NodeName node, long fileSeconds) {
+    return Heartbeat.latest(fileSeconds, view.published(node, sign.key()));
   }
 
   private Optional<String> age(long timestampSeconds) {

@@ -14,7 +14,7 @@ import org.quorate.ha.readiness.Probe;
 import org.quorate.ha.readiness.Readiness;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
-import org.quorate.model.tls.UnprovenTls;
+import org.quorate.model.tls.UnverifiedTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +56,7 @@ public final class GuestProbes implements Readiness, AutoCloseable {
     this.agent = agent;
     // Nothing secret is said, and whoever answers answers for "it serves".
     this.http =
-        HttpClient.newBuilder().connectTimeout(LIMIT).sslContext(UnprovenTls.context()).build();
+        HttpClient.newBuilder().connectTimeout(LIMIT).sslContext(UnverifiedTls.context()).build();
   }
 
   @Override

@@ -8,9 +8,9 @@ import org.quorate.fencing.watchdog.MultiplexerWatchdog;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HeldStates;
 import org.quorate.ha.locks.EditLock;
-import org.quorate.ha.takeover.Conditions;
 import org.quorate.ha.takeover.Handover;
-import org.quorate.ha.takeover.Seen;
+import org.quorate.ha.takeover.HostFacts;
+import org.quorate.ha.takeover.Preconditions;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
@@ -42,9 +42,9 @@ public final class HostHandover {
       say.accept("Quorate's HA manager looks after " + node() + " already");
       return;
     }
-    Seen seen = look();
-    refuse(Conditions.againstTakeover(seen));
-    Conditions.notes(seen).forEach(note -> say.accept("note: " + note));
+    HostFacts seen = look();
+    refuse(Preconditions.againstTakeover(seen));
+    Preconditions.notes(seen).forEach(note -> say.accept("note: " + note));
     handover.takeOver();
   }
 
@@ -57,7 +57,7 @@ public final class HostHandover {
       return;
     }
     if (!force) {
-      refuse(Conditions.againstAnyChange(look()));
+      refuse(Preconditions.againstAnyChange(look()));
     }
     handover.giveBack();
     giveStatesBack(say);
@@ -85,8 +85,8 @@ public final class HostHandover {
     }
   }
 
-  private Seen look() throws IOException, InterruptedException {
-    return new HostLook(files, MultiplexerWatchdog.SOCKET).look(cluster.info());
+  private HostFacts look() throws IOException, InterruptedException {
+    return new HostInspector(files, MultiplexerWatchdog.SOCKET).look(cluster.info());
   }
 
   private static void refuse(List<String> against) {

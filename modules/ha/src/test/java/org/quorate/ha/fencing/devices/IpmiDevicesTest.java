@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.testing.Suite;
 
 /** Debian's IPMI agents and ipmitool against simulated BMCs. */
@@ -44,8 +44,8 @@ class IpmiDevicesTest {
     assertThat(host.ask(device, STATUS).detail()).isEqualTo("exit code 0: Status: ON");
     assertThat(host.ask(device, OFF).detail()).isEqualTo("exit code 0: Success: Powered OFF");
     assertThat(bmc.isOn()).isFalse();
-    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentSaid.OFF);
-    assertThat(host.ask(device, ON).said()).isEqualTo(AgentSaid.ON);
+    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentOutcome.OFF);
+    assertThat(host.ask(device, ON).said()).isEqualTo(AgentOutcome.ON);
     assertThat(bmc.isOn()).isTrue();
   }
 
@@ -63,7 +63,7 @@ class IpmiDevicesTest {
     IpmiSim bmc = new IpmiSim(host);
     String login = bmc.login().replace(IpmiSim.PASSWORD, "mistyped");
     AgentResult off = host.ask(device("fence_idrac lanplus=1 cipher=3 power_wait=0 " + login), OFF);
-    assertThat(off.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(off.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(off.detail())
         .contains("check the address, user, password")
         .doesNotContain("mistyped");
@@ -75,10 +75,10 @@ class IpmiDevicesTest {
     StrictBmc bmc = host.own(new StrictBmc());
     String device = "fence_ipmilan lanplus=1 " + bmc.login();
     AgentResult refused = host.ask(device(device + " cipher=3"), STATUS);
-    assertThat(refused.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(refused.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(refused.detail()).contains("set cipher=17");
-    assertThat(host.ask(device(device + " cipher=17"), STATUS).said()).isEqualTo(AgentSaid.ON);
-    assertThat(host.ask(device(device), STATUS).said()).isEqualTo(AgentSaid.ON);
+    assertThat(host.ask(device(device + " cipher=17"), STATUS).said()).isEqualTo(AgentOutcome.ON);
+    assertThat(host.ask(device(device), STATUS).said()).isEqualTo(AgentOutcome.ON);
   }
 
   @Test
@@ -98,12 +98,12 @@ class IpmiDevicesTest {
     StrictBmc bmc = host.own(new StrictBmc());
     bmc.stuck = true;
     FenceSwitch device = device("fence_ilo5 " + bmc.login() + SESSION);
-    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentSaid.ON);
+    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentOutcome.ON);
     AgentResult off = host.ask(device, OFF, Duration.ofSeconds(4));
-    assertThat(off.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(off.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(bmc.offRequests).hasValue(1);
     await().atMost(WAIT).until(() -> !bmc.hasSession());
-    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentSaid.ON);
+    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentOutcome.ON);
   }
 
   @Test
@@ -125,10 +125,10 @@ class IpmiDevicesTest {
   void aSilentBmcIsUnknownAtTheTimeLimit(String options) throws Exception {
     StrictBmc bmc = host.own(new StrictBmc());
     FenceSwitch device = device("fence_ipmilan " + bmc.login() + options);
-    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentSaid.ON);
+    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentOutcome.ON);
     bmc.silent = true;
     AgentResult off = host.ask(device, OFF, Duration.ofSeconds(2));
-    assertThat(off.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(off.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(off.detail()).startsWith("fence_ipmilan did not complete 'off' within 2000 ms");
   }
 
@@ -143,7 +143,7 @@ class IpmiDevicesTest {
   void thePasswordIsNoArgument(String options) throws Exception {
     StrictBmc bmc = host.own(new StrictBmc());
     AgentResult off = host.ask(device("fence_ipmilan " + bmc.login() + SESSION + options), OFF);
-    assertThat(off.said()).as(off.detail()).isEqualTo(AgentSaid.OFF);
+    assertThat(off.said()).as(off.detail()).isEqualTo(AgentOutcome.OFF);
     assertThat(bmc.commandLines)
         .anyMatch(line -> line.contains("ipmitool -I lanplus"))
         .noneMatch(line -> line.contains("s3c r"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.testing.Suite;
 
 /** Debian's fence_apc_snmp and net-snmp's programs against a simulated APC PDU. */
@@ -38,11 +38,11 @@ class PduDevicesTest {
             + recorder(recorders, "snmpwalk");
     FenceSwitch outlet = device(pdu.device(version) + options, "plug=3");
     assertThat(host.ask(outlet, STATUS).detail()).isEqualTo("exit code 0: Status: ON");
-    assertThat(host.ask(outlet, OFF).said()).isEqualTo(AgentSaid.OFF);
+    assertThat(host.ask(outlet, OFF).said()).isEqualTo(AgentOutcome.OFF);
     assertThat(pdu.isOn(3)).isFalse();
     assertThat(pdu.isOn(2)).isTrue();
-    assertThat(host.ask(outlet, STATUS).said()).isEqualTo(AgentSaid.OFF);
-    assertThat(host.ask(outlet, ON).said()).isEqualTo(AgentSaid.ON);
+    assertThat(host.ask(outlet, STATUS).said()).isEqualTo(AgentOutcome.OFF);
+    assertThat(host.ask(outlet, ON).said()).isEqualTo(AgentOutcome.ON);
     assertThat(pdu.isOn(3)).isTrue();
     assertThat(recorders.resolve("arguments"))
         .content()
@@ -62,7 +62,7 @@ class PduDevicesTest {
             .device(version)
             .replaceFirst("community=.*", "community_file=community")
             .replaceFirst("snmp_priv_passwd=.*", "snmp_priv_passwd_file=privacy");
-    assertThat(host.ask(device(device, "plug=3"), STATUS).said()).isEqualTo(AgentSaid.ON);
+    assertThat(host.ask(device(device, "plug=3"), STATUS).said()).isEqualTo(AgentOutcome.ON);
   }
 
   /** Net-snmp's programs erase secrets from their arguments soon, so a look could miss them. */
@@ -82,9 +82,9 @@ class PduDevicesTest {
   void anOutletThatDoesNotExistIsUnknown(String version) throws Exception {
     FenceSwitch outlet = device(new ApcPdu(host).device(version), "plug=33");
     AgentResult status = host.ask(outlet, STATUS);
-    assertThat(status.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(status.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(status.detail()).contains("check the outlet");
-    assertThat(host.ask(outlet, OFF).said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(host.ask(outlet, OFF).said()).isEqualTo(AgentOutcome.UNKNOWN);
   }
 
   /** The agent alone would switch the first outlet and report both as off. */
@@ -96,7 +96,7 @@ class PduDevicesTest {
     options.remove("plug");
     options.put(key, "1,2");
     AgentResult off = host.ask(new FenceSwitch("pdu", "fence_apc_snmp", options, 1), OFF);
-    assertThat(off.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(off.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(off.detail()).contains("one 'connect' line for each outlet");
     assertThat(pdu.isOn(1)).isTrue();
   }
@@ -106,7 +106,7 @@ class PduDevicesTest {
     ApcPdu pdu = new ApcPdu(host);
     pdu.stick();
     AgentResult off = host.ask(device(pdu.device("1") + " power_timeout=1", "plug=1"), OFF);
-    assertThat(off.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(off.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(off.detail()).isEqualTo("exit code 1: Failed: Timed out waiting to power OFF");
   }
 
@@ -114,7 +114,7 @@ class PduDevicesTest {
   void aCommunityThatMayOnlyReadCannotSwitch() throws Exception {
     ApcPdu pdu = new ApcPdu(host);
     FenceSwitch outlet = device(pdu.device("2c").replace(ApcPdu.COMMUNITY, "public"), "plug=1");
-    assertThat(host.ask(outlet, OFF).said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(host.ask(outlet, OFF).said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(pdu.isOn(1)).isTrue();
   }
 
@@ -128,7 +128,7 @@ class PduDevicesTest {
             .replace(ApcPdu.COMMUNITY, "mistyped")
             .replace("password_file=password", "password=mistyped");
     AgentResult status = host.ask(device(device + " verbose=1", "plug=1"), STATUS);
-    assertThat(status.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(status.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(status.detail())
         .contains("community or passphrases")
         .doesNotContain("mistyped", ApcPdu.PRIVACY);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceSwitch;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.ha.fencing.devices.RedfishBmc.Fault;
 import org.quorate.ha.fencing.devices.RedfishBmc.Layout;
 import org.quorate.testing.Suite;
@@ -38,10 +38,10 @@ class RedfishDevicesTest {
     FenceSwitch named = device(bmc.device() + " systems_uri=" + layout.system);
     FenceSwitch discovered = device(bmc.device());
     assertThat(host.ask(discovered, STATUS).detail()).isEqualTo("exit code 0: Status: ON");
-    assertThat(host.ask(named, OFF).said()).isEqualTo(AgentSaid.OFF);
+    assertThat(host.ask(named, OFF).said()).isEqualTo(AgentOutcome.OFF);
     assertThat(bmc.isOn()).isFalse();
-    assertThat(host.ask(named, STATUS).said()).isEqualTo(AgentSaid.OFF);
-    assertThat(host.ask(discovered, ON).said()).isEqualTo(AgentSaid.ON);
+    assertThat(host.ask(named, STATUS).said()).isEqualTo(AgentOutcome.OFF);
+    assertThat(host.ask(discovered, ON).said()).isEqualTo(AgentOutcome.ON);
     assertThat(bmc.isOn()).isTrue();
     assertThat(bmc.commandLines)
         .anyMatch(line -> line.contains("fence_redfish"))
@@ -51,7 +51,7 @@ class RedfishDevicesTest {
   @Test
   void poweringOffIsNotYetOff() throws Exception {
     RedfishBmc bmc = bmc(Fault.SLOW);
-    assertThat(host.ask(device(bmc.device()), OFF).said()).isEqualTo(AgentSaid.OFF);
+    assertThat(host.ask(device(bmc.device()), OFF).said()).isEqualTo(AgentOutcome.OFF);
     assertThat(bmc.isOn()).isFalse();
   }
 
@@ -59,10 +59,10 @@ class RedfishDevicesTest {
   void aSilentBmcIsUnknownAtTheTimeLimitAndItsAgentIsKilled() throws Exception {
     RedfishBmc bmc = bmc(Fault.NONE);
     FenceSwitch device = device(bmc.device());
-    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentSaid.ON);
+    assertThat(host.ask(device, STATUS).said()).isEqualTo(AgentOutcome.ON);
     bmc.fault = Fault.SILENT;
     AgentResult off = host.ask(device, OFF, Duration.ofSeconds(2));
-    assertThat(off.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(off.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(off.detail()).startsWith("fence_redfish did not complete 'off' within 2000 ms");
     assertThat(AgentHost.commandLines()).noneMatch(line -> line.contains("fence_redfish"));
   }
@@ -70,14 +70,14 @@ class RedfishDevicesTest {
   @Test
   void aBmcThatAcceptsOffAndStaysOnIsUnknown() throws Exception {
     AgentResult off = host.ask(device(bmc(Fault.STUCK).device() + " power_timeout=1"), OFF);
-    assertThat(off.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(off.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(off.detail()).isEqualTo("exit code 1: Failed: Timed out waiting to power OFF");
   }
 
   @Test
   void aRejectedResetIsNamed() throws Exception {
     AgentResult off = host.ask(device(bmc(Fault.READ_ONLY).device() + " power_timeout=1"), OFF);
-    assertThat(off.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(off.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(off.detail()).contains("HTTP 403 for POST " + Layout.IDRAC.reset, "privilege");
   }
 
@@ -86,7 +86,7 @@ class RedfishDevicesTest {
   void aWrongPasswordIsUnknownAndNotShown(String system) throws Exception {
     String device = bmc(Fault.NONE).device().replace("password_file=password", "password=mistyped");
     AgentResult status = host.ask(device(device + system), STATUS);
-    assertThat(status.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(status.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(status.detail()).contains("HTTP 401", "password").doesNotContain("mistyped");
   }
 
@@ -104,10 +104,10 @@ class RedfishDevicesTest {
     RedfishBmc bmc = bmc(Fault.TWO_SYSTEMS);
     bmc.otherSystemIsOn = otherSystemIsOn;
     AgentResult status = host.ask(device(bmc.device()), STATUS);
-    assertThat(status.said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(status.said()).isEqualTo(AgentOutcome.UNKNOWN);
     assertThat(status.detail()).contains("set systems_uri", Layout.IDRAC.system);
-    assertThat(host.ask(device(bmc.device()), OFF).said()).isEqualTo(AgentSaid.UNKNOWN);
+    assertThat(host.ask(device(bmc.device()), OFF).said()).isEqualTo(AgentOutcome.UNKNOWN);
     FenceSwitch named = device(bmc.device() + " systems_uri=" + Layout.IDRAC.system);
-    assertThat(host.ask(named, OFF).said()).isEqualTo(AgentSaid.OFF);
+    assertThat(host.ask(named, OFF).said()).isEqualTo(AgentOutcome.OFF);
   }
 }

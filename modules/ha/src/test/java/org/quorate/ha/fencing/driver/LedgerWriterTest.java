@@ -11,7 +11,7 @@ import org.quorate.fencing.ledger.FencePolicy;
 import org.quorate.fencing.ledger.Ledger;
 import org.quorate.fencing.ledger.LedgerInput;
 import org.quorate.fencing.ledger.LedgerMachine;
-import org.quorate.fencing.ledger.Moment;
+import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.model.NodeName;
@@ -22,7 +22,8 @@ class LedgerWriterTest {
   private static final NodeName LOST = new NodeName("node2");
   private static final Ledger OPEN =
       new LedgerMachine(SELF, FencePolicy.DEFAULT)
-          .step(Ledger.of(LOST), new LedgerInput.View(true, false, false, false), new Moment(1, 1))
+          .step(
+              Ledger.of(LOST), new LedgerInput.View(true, false, false, false), new Timestamp(1, 1))
           .ledger();
 
   @TempDir Path dir;

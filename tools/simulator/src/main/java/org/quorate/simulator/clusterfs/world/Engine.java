@@ -17,8 +17,8 @@ import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Outcome;
+import org.quorate.clusterfs.PendingRows;
 import org.quorate.clusterfs.RowChange;
-import org.quorate.clusterfs.Unstored;
 import org.quorate.clusterfs.machine.ClusterFs;
 import org.quorate.model.NodeName;
 
@@ -72,7 +72,7 @@ public final class Engine {
 
   // the batch under way
   private final Deque<Command> commands = new ArrayDeque<>();
-  private final Unstored unstored = new Unstored();
+  private final PendingRows unstored = new PendingRows();
   private final Deque<Bulk> bulk = new ArrayDeque<>();
   private final List<Command.Complete> ends = new ArrayList<>();
   private int steps;

@@ -2,16 +2,17 @@ package org.quorate.simulator.ha.invariant;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.ha.probe.Brake;
+import org.quorate.ha.probe.RemedyInhibitor;
 import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A guest that does not answer is restarted or relocated at most {@link Brake#GUEST_ACTIONS_MAX}
- * times within an hour, all guests of a cluster together {@link Brake#CLUSTER_ACTIONS_MAX} times; a
- * run is shorter than that hour. Counted is what the acting node may know: what it did itself, and
- * what members did a moment ago or earlier; what a node did before it lost power is forgotten.
+ * A guest that does not answer is restarted or relocated at most {@link
+ * RemedyInhibitor#GUEST_ACTIONS_MAX} times within an hour, all guests of a cluster together {@link
+ * RemedyInhibitor#CLUSTER_ACTIONS_MAX} times; a run is shorter than that hour. Counted is what the
+ * acting node may know: what it did itself, and what members did a moment ago or earlier; what a
+ * node did before it lost power is forgotten.
  */
 public final class NoRestartStorm extends Invariant {
   /** Until the members know what a node did, also when the membership is new. */
@@ -27,10 +28,10 @@ public final class NoRestartStorm extends Invariant {
     List<PastAction> known = actions.stream().filter(action -> isKnown(node, action, now)).toList();
     long ofGuest = known.stream().filter(action -> action.guest().equals(guest)).count();
     check(
-        ofGuest < Brake.GUEST_ACTIONS_MAX,
+        ofGuest < RemedyInhibitor.GUEST_ACTIONS_MAX,
         () -> "%s is stopped on %s after %d times".formatted(guest, node.name, ofGuest));
     check(
-        known.size() < Brake.CLUSTER_ACTIONS_MAX,
+        known.size() < RemedyInhibitor.CLUSTER_ACTIONS_MAX,
         () ->
             "%s is stopped on %s after %d times of all guests"
                 .formatted(guest, node.name, known.size()));

@@ -1,7 +1,7 @@
 package org.quorate.simulator.ha.world;
 
 import java.util.function.Consumer;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.FenceAction;
 
@@ -72,10 +72,10 @@ public final class Bmc {
   }
 
   /** What a check hears. */
-  AgentSaid query() {
+  AgentOutcome query() {
     return switch (behavior()) {
-      case DEAD, FAILING -> AgentSaid.UNKNOWN;
-      case LYING -> AgentSaid.OFF;
+      case DEAD, FAILING -> AgentOutcome.UNKNOWN;
+      case LYING -> AgentOutcome.OFF;
       case WELL, SLOW, FICKLE, BOUNCING -> status();
     };
   }
@@ -94,17 +94,17 @@ public final class Bmc {
     backAfterMs = ms;
   }
 
-  void run(FenceAction action, Consumer<AgentSaid> answer) {
+  void run(FenceAction action, Consumer<AgentOutcome> answer) {
     long delayMs = world.between(ANSWER_MIN_MS, ANSWER_MAX_MS) + (mood == Mood.SLOW ? slowMs : 0);
     world.schedule.after(delayMs, () -> act(action, answer));
   }
 
-  private void act(FenceAction action, Consumer<AgentSaid> answer) {
+  private void act(FenceAction action, Consumer<AgentOutcome> answer) {
     switch (behavior()) {
       case DEAD -> {}
-      case FAILING -> answer.accept(AgentSaid.UNKNOWN);
-      case LYING -> answer.accept(AgentSaid.OFF);
-      case FICKLE -> answer.accept(action == FenceAction.OFF ? AgentSaid.OFF : status());
+      case FAILING -> answer.accept(AgentOutcome.UNKNOWN);
+      case LYING -> answer.accept(AgentOutcome.OFF);
+      case FICKLE -> answer.accept(action == FenceAction.OFF ? AgentOutcome.OFF : status());
       case WELL, SLOW, BOUNCING -> {
         switch (action) {
           case OFF -> {
@@ -115,7 +115,7 @@ public final class Bmc {
             } else if (backAfterMs >= 0) {
               world.schedule.after(backAfterMs, node::powerOn);
             }
-            answer.accept(AgentSaid.OFF);
+            answer.accept(AgentOutcome.OFF);
           }
           case STATUS, ON -> answer.accept(status());
         }
@@ -123,7 +123,7 @@ public final class Bmc {
     }
   }
 
-  private AgentSaid status() {
-    return node.powered() ? AgentSaid.ON : AgentSaid.OFF;
+  private AgentOutcome status() {
+    return node.powered() ? AgentOutcome.ON : AgentOutcome.OFF;
   }
 }

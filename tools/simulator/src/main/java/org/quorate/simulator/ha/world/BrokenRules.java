@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.fencing.storage.Reservation;
-import org.quorate.ha.Attendance;
 import org.quorate.ha.CommandBatch;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.PresenceHistory;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.probe.HealthAction;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.status.LrmStatus;
@@ -148,7 +148,7 @@ public interface BrokenRules {
   }
 
   /** What a node has observed of the others' absences and locks. */
-  default Attendance attendance(Attendance really) {
+  default PresenceHistory attendance(PresenceHistory really) {
     return really;
   }
 
@@ -168,7 +168,7 @@ public interface BrokenRules {
   }
 
   /** Where guests cannot start, as the manager reads it. */
-  default StartPlaces starts(StartPlaces really) {
+  default StartConstraints starts(StartConstraints really) {
     return really;
   }
 

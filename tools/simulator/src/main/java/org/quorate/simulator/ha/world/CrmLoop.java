@@ -19,7 +19,7 @@ import org.quorate.ha.crm.CrmMemory;
 import org.quorate.ha.crm.CrmReading;
 import org.quorate.ha.crm.CrmState;
 import org.quorate.ha.crm.PlacementReading;
-import org.quorate.ha.placement.ReplicaPlaces;
+import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.round.CrmLocks;
 import org.quorate.ha.round.LeaseRules;
 import org.quorate.ha.rules.GroupsFile;
@@ -165,7 +165,7 @@ final class CrmLoop {
         SchedulerSettings.DEFAULTS,
         PlacementReading.Loads.none(),
         Map.of(),
-        ReplicaPlaces.NONE,
+        ReplicaPlacement.NONE,
         by.world.brokenRules.sites(by.world.around.sites()),
         StorageLoop.places(by),
         StartLoop.places(by));

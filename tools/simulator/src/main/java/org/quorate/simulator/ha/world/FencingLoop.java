@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.quorate.fencing.ledger.Absence;
-import org.quorate.fencing.ledger.AgentSaid;
+import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.fencing.ledger.FenceDevice;
@@ -19,9 +19,9 @@ import org.quorate.fencing.ledger.Ledger;
 import org.quorate.fencing.ledger.LedgerCommand;
 import org.quorate.fencing.ledger.LedgerInput;
 import org.quorate.fencing.ledger.LedgerMachine;
-import org.quorate.fencing.ledger.Moment;
+import org.quorate.fencing.ledger.LinkReachability;
 import org.quorate.fencing.ledger.Phase;
-import org.quorate.fencing.ledger.Reach;
+import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.fencing.storage.Reservation;
 import org.quorate.ha.LockName;
 import org.quorate.ha.NodeReading;
@@ -127,11 +127,11 @@ final class FencingLoop {
   }
 
   /** Another one in each membership, so that nodes are waited for in some and not in others. */
-  private Reach reach() {
+  private LinkReachability reach() {
     return switch ((int) (self.lastQuorateRing() % 5)) {
-      case 0 -> Reach.SOME;
-      case 1, 2 -> Reach.UNKNOWN;
-      default -> Reach.NONE;
+      case 0 -> LinkReachability.SOME;
+      case 1, 2 -> LinkReachability.UNKNOWN;
+      default -> LinkReachability.NONE;
     };
   }
 
@@ -157,14 +157,14 @@ final class FencingLoop {
     return devices;
   }
 
-  private void runStorage(NodeName node, FenceAction action, Consumer<AgentSaid> answer) {
+  private void runStorage(NodeName node, FenceAction action, Consumer<AgentOutcome> answer) {
     world.schedule.after(
         world.between(1, STORAGE_MAX_MS),
         () -> {
           if (action == FenceAction.OFF && told().guards()) {
             world.storage.refuse(node);
           }
-          answer.accept(told().refuses(node.value()) ? AgentSaid.OFF : AgentSaid.ON);
+          answer.accept(told().refuses(node.value()) ? AgentOutcome.OFF : AgentOutcome.ON);
         });
   }
 
@@ -250,7 +250,7 @@ final class FencingLoop {
     for (LedgerCommand command : step.commands()) {
       switch (command) {
         case LedgerCommand.RunAgent(long run, String d, var action, long ignored) -> {
-          Consumer<AgentSaid> answered =
+          Consumer<AgentOutcome> answered =
               said ->
                   process.later(
                       0,
@@ -311,7 +311,7 @@ final class FencingLoop {
         });
   }
 
-  private Moment now() {
-    return new Moment(self.clock.monotonicMs(), self.clock.wallSeconds() * 1000);
+  private Timestamp now() {
+    return new Timestamp(self.clock.monotonicMs(), self.clock.wallSeconds() * 1000);
   }
 }

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.ha.files.HealthJson;
 import org.quorate.ha.lrm.Remedy;
-import org.quorate.ha.probe.Elsewhere;
 import org.quorate.ha.probe.Health;
 import org.quorate.ha.probe.HealthAction;
 import org.quorate.ha.probe.HealthCheck;
@@ -17,7 +16,8 @@ import org.quorate.ha.probe.HealthCommand;
 import org.quorate.ha.probe.HealthMemory;
 import org.quorate.ha.probe.HealthReading;
 import org.quorate.ha.probe.HealthReading.Answer;
-import org.quorate.ha.probe.ShownHealth;
+import org.quorate.ha.probe.PublishedHealth;
+import org.quorate.ha.probe.RemoteActions;
 import org.quorate.ha.probe.SteadyServices;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.NodeName;
@@ -39,7 +39,7 @@ final class HealthLoop {
   private final Map<ServiceId, Answer> answers = new TreeMap<>();
   private final Map<ServiceId, Remedy> open = new TreeMap<>();
   private final Set<ServiceId> taken = new HashSet<>();
-  private final Elsewhere elsewhere = new Elsewhere();
+  private final RemoteActions elsewhere = new RemoteActions();
   private HealthMemory memory = HealthMemory.initial();
   private List<String> shown = List.of();
   private long shownMs;
@@ -73,14 +73,14 @@ final class HealthLoop {
   private void takeOver() {
     HealthJson.Shown own = shownBy(self.name);
     Map<ServiceId, Probe> answered = new TreeMap<>();
-    for (ShownHealth guest : own.guests()) {
+    for (PublishedHealth guest : own.guests()) {
       HealthCheck check = world.demands.probes().get(guest.sid());
       if (check != null && guest.answered()) {
         answered.put(guest.sid(), check.probe());
       }
     }
     long now = self.clock.monotonicMs();
-    memory = HealthMemory.of(answered, Elsewhere.actions(own.actions(), now), now);
+    memory = HealthMemory.of(answered, RemoteActions.actions(own.actions(), now), now);
   }
 
   private HealthJson.Shown shownBy(NodeName node) {

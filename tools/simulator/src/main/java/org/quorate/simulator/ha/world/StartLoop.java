@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.StartReportJson;
 import org.quorate.ha.lrm.LrmMemory;
-import org.quorate.ha.placement.HostTies;
-import org.quorate.ha.placement.StartPlaces;
+import org.quorate.ha.placement.HostConstraints;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.round.StartWatch;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.StartReport;
@@ -92,17 +92,18 @@ final class StartLoop {
   }
 
   /** Where guests cannot start, as that node knows. */
-  static StartPlaces places(SimNode by) {
-    Map<ServiceId, HostTies> ties = new HashMap<>();
+  static StartConstraints places(SimNode by) {
+    Map<ServiceId, HostConstraints> ties = new HashMap<>();
     for (ServiceId sid : by.world.demands.localDisks().keySet()) {
       ServiceConfig config = by.tree.services().get(sid);
       if (config != null) {
         ties.put(
             sid,
-            new HostTies(
-                config.home(), List.of(new HostTies.Tie("its disk is on 'local'", Set.of()))));
+            new HostConstraints(
+                config.home(),
+                List.of(new HostConstraints.Tie("its disk is on 'local'", Set.of()))));
       }
     }
-    return by.world.brokenRules.starts(new StartPlaces(ties, reports(by)));
+    return by.world.brokenRules.starts(new StartConstraints(ties, reports(by)));
   }
 }

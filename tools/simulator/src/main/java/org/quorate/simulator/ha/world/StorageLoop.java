@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.ha.crm.PlacementReading;
-import org.quorate.ha.files.StorageAbsences;
+import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.lrm.Remedy;
-import org.quorate.ha.placement.StoragePlaces;
+import org.quorate.ha.placement.StorageConstraints;
 import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.storage.ImpairedServices;
 import org.quorate.ha.storage.StorageWatch;
@@ -56,8 +56,7 @@ final class StorageLoop {
 
   private void round() {
     boolean away = self.lacksStorage();
-    if (self.storageValues.show(
-        new StorageAbsences(away ? Map.of(STORAGE, 0L) : Map.of()).text())) {
+    if (self.storageValues.show(new StorageOutages(away ? Map.of(STORAGE, 0L) : Map.of()).text())) {
       self.reportedStorage(away);
     }
     Map<ServiceId, StorageWatch.Impaired> impaired =
@@ -90,16 +89,16 @@ final class StorageLoop {
     }
   }
 
-  private static Map<NodeName, StorageAbsences> told(SimNode by) {
+  private static Map<NodeName, StorageOutages> told(SimNode by) {
     List<NodeName> members = by.ring == null ? List.of() : List.copyOf(by.ring.members());
-    return StorageAbsences.shown(
+    return StorageOutages.shown(
         members,
         (node, key) ->
             by.storageValues.of(node).map(text -> text.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Where the guests' disks are, as that node knows. */
-  static StoragePlaces places(SimNode by) {
+  static StorageConstraints places(SimNode by) {
     TreeMap<NodeName, String> without = new TreeMap<>();
     told(by)
         .forEach(
@@ -109,14 +108,14 @@ final class StorageLoop {
               }
             });
     if (without.isEmpty()) {
-      return StoragePlaces.NONE;
+      return StorageConstraints.NONE;
     }
-    Map<ServiceId, StoragePlaces.Guest> guests = new TreeMap<>();
+    Map<ServiceId, StorageConstraints.Guest> guests = new TreeMap<>();
     for (ServiceId sid : new TreeSet<>(by.tree.services().keySet())) {
       StoragePolicy policy = by.world.demands.storage().getOrDefault(sid, StoragePolicy.TELL);
-      guests.put(sid, new StoragePlaces.Guest(policy, true, without));
+      guests.put(sid, new StorageConstraints.Guest(policy, true, without));
     }
-    return new StoragePlaces(guests);
+    return new StorageConstraints(guests);
   }
 
   private static PlacementReading placement(SimNode by) {

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.quorate.ha.Attendance;
 import org.quorate.ha.LockName;
+import org.quorate.ha.PresenceHistory;
 import org.quorate.ha.round.NodeWatch;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.model.NodeName;
@@ -19,7 +19,7 @@ final class WatchLoop {
   private final SimNode self;
   private final Runnable wakeCrm;
   private final NodeWatch watch = new NodeWatch();
-  private @Nullable Attendance attendance;
+  private @Nullable PresenceHistory attendance;
 
   WatchLoop(HaProcess process, Runnable wakeCrm) {
     this.process = process;
@@ -35,14 +35,14 @@ final class WatchLoop {
     }
   }
 
-  Attendance attendance() {
+  PresenceHistory attendance() {
     if (process.profile != Profile.FAST) {
-      return Attendance.UNKNOWN;
+      return PresenceHistory.UNKNOWN;
     }
     return world.brokenRules.attendance(
         attendance != null
             ? attendance
-            : new Attendance(Map.of(), self.tree.managerStatus().unresponsive()));
+            : new PresenceHistory(Map.of(), self.tree.managerStatus().unresponsive()));
   }
 
   private void round() {

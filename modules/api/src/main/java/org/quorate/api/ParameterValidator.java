@@ -1,0 +1,120 @@
+package org.quorate.api;
+
+import java.io.InputStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.access.users.Privileges;
+import org.quorate.operations.tasks.Tasks;
+
+/** Checks what was given against a method's schema, in Proxmox VE's order and words. */
+final class ParameterValidator {
+  private static final String UNKNOWN =
+      "property is not defined in schema and the schema does not allow additional properties";
+  private static final String MISSING = "property is missing and it is not optional";
+  private static final Map<String, Type> VARIABLES =
+      Map.of("node", Type.NODE, "vmid", Type.VMID, "storage", Type.STORAGE);
+
+  private final Parameters schema;
+  private final Map<String, String> errors = new LinkedHashMap<>();
+  private final Map<String, String> normal = new LinkedHashMap<>();
+  private final Map<String, String> extra = new LinkedHashMap<>();
+
+  private ParameterValidator(Parameters schema) {
+    this.schema = schema;
+  }
+
+  /**
+   * The call with its parameters in normal form.
+   *
+   * @throws ApiException status 400 with every refused parameter
+   */
+  static Call call(
+      MethodTable.Found found,
+      Caller caller,
+      Privileges.Held held,
+      Map<String, String> given,
+      Tasks tasks,
+      @Nullable InputStream file) {
+    Map<String, String> variables = found.variables();
+    ParameterValidator verification = new ParameterValidator(found.method().parameters());
+    variables.forEach(verification::variable);
+    Map<String, String> own = verification.withoutRepeatedVariables(variables, given);
+    own.forEach(verification::given);
+    verification.missing(variables, own);
+    verification.needs(own);
+    if (!verification.errors.isEmpty()) {
+      throw ApiException.parameters(verification.errors);
+    }
+    return new Call(caller, held, variables, verification.normal, verification.extra, tasks, file);
+  }
+
+  /** The type of a variable or declared parameter. */
+  static Type type(Parameters schema, String name) {
+    return schema
+        .find(name)
+        .map(Parameters.Declared::type)
+        .orElse(VARIABLES.getOrDefault(name, Type.STRING));
+  }
+
+  private void variable(String name, String value) {
+    type(schema, name).refusal(value).ifPresent(why -> errors.put(name, why));
+  }
+
+  /** A parameter may repeat a variable of the path, but not contradict it. */
+  private Map<String, String> withoutRepeatedVariables(
+      Map<String, String> variables, Map<String, String> given) {
+    Map<String, String> own = new LinkedHashMap<>(given);
+    variables.forEach(
+        (name, value) -> {
+          String repeated = own.remove(name);
+          if (repeated != null && !repeated.equals(value)) {
+            errors.put(
+                name, "duplicate parameter (already defined in URI) with conflicting values!");
+          }
+        });
+    return own;
+  }
+
+  private void given(String name, String value) {
+    Optional<Parameters.Declared> declared = schema.find(name);
+    Optional<Parameters.Family> family = schema.familyOf(name);
+    if (declared.isEmpty() && family.isEmpty()) {
+      errors.put(name, UNKNOWN);
+      return;
+    }
+    Type type =
+        declared.map(Parameters.Declared::type).orElseGet(() -> family.orElseThrow().type());
+    Optional<String> refusal = type.refusal(value);
+    if (refusal.isPresent()) {
+      errors.put(name, refusal.get());
+      return;
+    }
+    if (type instanceof Type.NotHere) {
+      return;
+    }
+    normal.put(name, type.normal(value));
+    if (declared.isEmpty()) {
+      extra.put(name, type.normal(value));
+    }
+  }
+
+  private void missing(Map<String, String> variables, Map<String, String> given) {
+    for (Parameters.Declared parameter : schema.declared()) {
+      if (parameter.required()
+          && !given.containsKey(parameter.name())
+          && !variables.containsKey(parameter.name())) {
+        errors.put(parameter.name(), MISSING);
+      }
+    }
+  }
+
+  private void needs(Map<String, String> given) {
+    for (Parameters.Need need : schema.needs()) {
+      if (given.containsKey(need.name()) && !given.containsKey(need.needed())) {
+        errors.put(need.needed(), "missing property required by '" + need.name() + "'");
+      }
+    }
+  }
+}

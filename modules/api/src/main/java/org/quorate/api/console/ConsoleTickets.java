@@ -1,0 +1,233 @@
+package org.quorate.api.console;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import org.quorate.model.UserId;
+
+/** The console tickets of this node, and the consoles that were opened with them. */
+public final class ConsoleTickets {
+  /** As long as Proxmox VE's tickets are good. */
+  public static final Duration LIFE = Duration.ofSeconds(40);
+
+  private static final int FIRST_PORT = 5900;
+  private static final int LAST_PORT = 5999;
+
+  /** Tickets that only root@pam gets, so that it reaches a console whatever others do. */
+  private static final int RESERVED_FOR_ROOT = 10;
+
+  /** Unused tickets of a user and the user's tokens. Clients use a ticket at once. */
+  private static final int MAX_TICKETS_PER_USER = 25;
+
+  /** Open or promised. Each is a task, so this leaves half of the user's tasks for other work. */
+  private static final int MAX_CONSOLES_PER_USER = 50;
+
+  /** Likewise half of the tasks of root@pam, which HA needs. */
+  private static final int MAX_CONSOLES_OF_ROOT = 100;
+
+  private static final int TICKET_BYTES = 30;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final LongSupplier nanoTime;
+  private final Map<Integer, Promise> promised = new HashMap<>();
+
+  /** Added when their ticket is used; those that ended are dropped at the next promise. */
+  private final List<ConsoleTicket> open = new ArrayList<>();
+
+  private record Promise(ConsoleTicket console, long until) {}
+
+  /**
+   * @param nanoTime a clock that never goes back
+   */
+  public ConsoleTickets(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Promises a console to who asks for it, with a task that lasts as long as somebody looks.
+   *
+   * @param id of the guest; empty for the node itself
+   * @return what {@code vncproxy} and {@code termproxy} answer
+   */
+  public Map<String, Object> offer(Call call, String id, ConsoleTarget shown) {
+    ConsoleTicket console = promise(path(call, id), call.user(), shown);
+    String type = id.isEmpty() ? "vncshell" : "vncproxy";
+    String upid;
+    try {
+      upid = call.tasks().start(type, id, call.user(), log -> accompany(console, log)).toString();
+    } catch (ApiException | Refused refused) {
+      console.ended().complete(true);
+      throw refused;
+    }
+
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("port", console.port());
+    answer.put("ticket", console.ticket().reveal());
+    answer.put("user", call.user().toString());
+    answer.put("upid", upid);
+    return answer;
+  }
+
+  /**
+   * The method that opens a promised console.
+   *
+   * @param of the guest's or the node's path in the table
+   */
+  public Method socket(String of, Permission may) {
+    return new Method(
+        Verb.GET,
+        of + "/vncwebsocket",
+        "Open the console of a ticket as a WebSocket.",
+        Parameters.builder()
+            .required("port", Type.integer(FIRST_PORT, LAST_PORT), "As the ticket came with it")
+            .required("vncticket", Type.text(512), "The ticket")
+            .build(),
+        may,
+        call -> {
+          String id = of.endsWith("{vmid}") ? call.vmid().toString() : "";
+          check(path(call, id), call.user(), call.integer("port", 0), call.string("vncticket"));
+          return Map.of("port", call.string("port"));
+        });
+  }
+
+  private static String path(Call call, String id) {
+    return "/nodes/" + call.node() + (id.isEmpty() ? "" : "/qemu/" + id);
+  }
+
+  /** Stopping the task closes the console. */
+  private static void accompany(ConsoleTicket console, Progress log) throws Exception {
+    try {
+      var unused = console.opened().get(LIFE.toSeconds(), TimeUnit.SECONDS);
+      log.line("console opened");
+      unused = console.ended().get();
+    } catch (TimeoutException nobody) {
+      throw new IOException("nobody opened the console in time", nobody);
+    } finally {
+      console.ended().complete(true);
+    }
+  }
+
+  /**
+   * Promises a console for {@link #LIFE}.
+   *
+   * @throws ApiException when too many wait
+   */
+  public synchronized ConsoleTicket promise(String path, UserId user, ConsoleTarget shown) {
+    long now = nanoTime.getAsLong();
+    promised
+        .values()
+        .removeIf(promise -> promise.until - now < 0 || promise.console.ended().isDone());
+    open.removeIf(console -> console.ended().isDone());
+    requireRoom(user);
+    for (int port = FIRST_PORT; port <= LAST_PORT; port++) {
+      if (!promised.containsKey(port)) {
+        byte[] secret = new byte[TICKET_BYTES];
+        RANDOM.nextBytes(secret);
+        Secret ticket = Secret.of("PVEVNC:" + Base64.getEncoder().encodeToString(secret));
+        ConsoleTicket console =
+            new ConsoleTicket(
+                path,
+                port,
+                ticket,
+                user,
+                shown,
+                new CompletableFuture<>(),
+                new CompletableFuture<>());
+        promised.put(port, new Promise(console, now + LIFE.toNanos()));
+        return console;
+      }
+    }
+    throw noTicketLeft();
+  }
+
+  private void requireRoom(UserId caller) {
+    boolean root = caller.equals(UserId.ROOT);
+    UserId user = caller.owner();
+    // The tokens of root@pam count as an ordinary user, apart from root@pam itself.
+    Predicate<ConsoleTicket> own =
+        console ->
+            console.user().owner().equals(user) && console.user().equals(UserId.ROOT) == root;
+    long tickets = promised.values().stream().map(Promise::console).filter(own).count();
+    if (!root && tickets >= MAX_TICKETS_PER_USER) {
+      throw ApiException.failed(
+          "user '%s' has %d unused console tickets on this node, which is the limit: try again in a minute"
+              .formatted(user, MAX_TICKETS_PER_USER));
+    }
+    int limit = root ? MAX_CONSOLES_OF_ROOT : MAX_CONSOLES_PER_USER;
+    if (tickets + open.stream().filter(own).count() >= limit) {
+      throw ApiException.failed(
+          "too many consoles: user '%s' has %d consoles on this node, which is the limit: close some"
+              .formatted(user, limit));
+    }
+    if (!root && promised.size() > LAST_PORT - FIRST_PORT - RESERVED_FOR_ROOT) {
+      throw noTicketLeft();
+    }
+  }
+
+  private static ApiException noTicketLeft() {
+    return ApiException.failed("too many consoles are being opened: try again in a minute");
+  }
+
+  /**
+   * Refuses a ticket that does not open this console now.
+   *
+   * @throws ApiException status 401
+   */
+  public synchronized void check(String path, UserId user, int port, String ticket) {
+    var unused = find(path, user, port, ticket);
+  }
+
+  /** The console that a ticket opens. It does so once. */
+  public synchronized ConsoleTicket take(String path, UserId user, int port, String ticket) {
+    ConsoleTicket console = find(path, user, port, ticket);
+    promised.remove(port);
+    open.add(console);
+    console.opened().complete(true);
+    return console;
+  }
+
+  /**
+   * Whether a ticket opens the console of somebody now, and which: {@code /vms/100} or {@code
+   * /nodes/node1}, as permissions are given.
+   */
+  synchronized Optional<String> opens(UserId user, String ticket) {
+    return promised.values().stream()
+        .filter(promise -> promise.until - nanoTime.getAsLong() >= 0)
+        .map(Promise::console)
+        .filter(
+            console -> console.user().equals(user) && console.ticket().equals(Secret.of(ticket)))
+        .map(console -> console.path().replaceFirst(".*/qemu/", "/vms/"))
+        .findFirst();
+  }
+
+  private ConsoleTicket find(String path, UserId user, int port, String ticket) {
+    return Optional.ofNullable(promised.get(port))
+        .filter(promise -> promise.until - nanoTime.getAsLong() >= 0)
+        .map(Promise::console)
+        .filter(console -> console.path().equals(path) && console.user().equals(user))
+        .filter(console -> console.ticket().equals(Secret.of(ticket)))
+        .orElseThrow(() -> new ApiException(401, "invalid PVEVNC ticket: ask for a new one"));
+  }
+}

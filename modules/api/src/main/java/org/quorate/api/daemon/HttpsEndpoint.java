@@ -1,0 +1,263 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.access.session.Sessions;
+import org.quorate.api.ApiException;
+import org.quorate.api.Dispatcher;
+import org.quorate.api.NodeForwarder;
+import org.quorate.api.Request;
+import org.quorate.api.console.ConsoleBackend;
+import org.quorate.api.console.ConsoleTickets;
+import org.quorate.api.console.NodeConsoles;
+import org.quorate.api.forward.HttpsNodes;
+import org.quorate.api.pki.AuthorityRenewal;
+import org.quorate.api.pki.ClusterKeys;
+import org.quorate.api.pki.NodeTls;
+import org.quorate.api.rest.RestServer;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * HTTPS in both directions. Opens as soon as /etc/pve gives a certificate, makes one where none is,
+ * and takes up a new one while it runs.
+ */
+final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+  private static final Logger LOG = LoggerFactory.getLogger(HttpsEndpoint.class);
+
+  private final ApiSettings settings;
+  private final ClusterView cluster;
+  private final ClusterKeys keys;
+  private final List<String> addresses;
+  private final Semaphore changed = new Semaphore(0);
+  private volatile @Nullable HttpsNodes others;
+  private volatile @Nullable NodeTls tls;
+  private volatile @Nullable RestServer server;
+  private String lastTrouble = "";
+
+  HttpsEndpoint(ApiSettings settings, ClusterView cluster) throws IOException {
+    this.settings = settings;
+    this.cluster = cluster;
+    keys = new ClusterKeys(settings.etcPve());
+    addresses = HostAddresses.now();
+  }
+
+  /** Something below /etc/pve changed that may be a key. */
+  void look() {
+    changed.release();
+  }
+
+  /** The membership changed: nobody waits for answers of nodes that left. */
+  void membership(ClusterInfo info) {
+    HttpsNodes nodes = others;
+    if (nodes != null) {
+      info.nodes().stream().filter(node -> !node.member()).forEach(node -> nodes.lost(node.name()));
+    }
+  }
+
+  /**
+   * Makes what is missing now, after the node came under another authority.
+   *
+   * @throws IOException when /etc/pve cannot be written
+   */
+  void renew() throws IOException {
+    ensure();
+    look();
+  }
+
+  /**
+   * Makes what is missing, and this node's certificate anew.
+   *
+   * @return what was written
+   */
+  synchronized List<Path> replaceCertificate() throws IOException {
+    List<Path> written = keys.replace(settings.node(), addresses, Instant.now());
+    written.forEach(file -> LOG.info("wrote {}", file));
+    look();
+    return written;
+  }
+
+  /**
+   * Keeps the door open until interrupted.
+   *
+   * @throws IOException when the port is in use: nothing will work
+   */
+  void keepOpen(Supplier<Dispatcher> dispatcher, Sessions sessions, ConsoleTickets consoles)
+      throws IOException, InterruptedException {
+    while (true) {
+      trouble(refresh());
+      if (server == null && tls != null) {
+        server = open(tls, dispatcher.get(), sessions, consoles);
+      }
+      if (changed.tryAcquire(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+        changed.drainPermits();
+      }
+    }
+  }
+
+  Optional<Integer> port() {
+    RestServer opened = server;
+    return opened == null ? Optional.empty() : Optional.of(opened.port());
+  }
+
+  /** Whom this node trusts and who vouches for it; empty while it has no certificate. */
+  Optional<AuthorityRenewal.Word> authority() {
+    return Optional.ofNullable(tls).flatMap(NodeTls::word);
+  }
+
+  @Override
+  public @Nullable Object ask(NodeName node, Request request) {
+    HttpsNodes nodes = others;
+    if (nodes == null) {
+      throw ApiException.failed(
+          "this node has no certificate yet: quorate-clusterfs is starting or stopped, see"
+              + " 'systemctl status quorate-clusterfs'");
+    }
+    return nodes.ask(node, request);
+  }
+
+  /**
+   * Asks a node where the caller supposes it: without quorum nobody tells where the others are.
+   *
+   * @throws ApiException its error, or why it could not be asked
+   */
+  @Nullable Object askAt(String host, NodeName node, Request request) {
+    NodeTls identity = tls;
+    if (identity == null) {
+      throw ApiException.failed("this node has no certificate yet");
+    }
+    HttpsNodes there =
+        new HttpsNodes(
+            identity, name -> Optional.of(new HttpsNodes.Address(host, ApiSettings.PORT)));
+    try {
+      return there.ask(node, request);
+    } finally {
+      there.forgetConnections();
+    }
+  }
+
+  /** What is wrong, or empty. */
+  private String refresh() {
+    // Below an absent mount lies an ordinary directory, which must not get the keys.
+    if (!Files.exists(settings.etcPve().resolve(".version"))) {
+      return "/etc/pve is not mounted, waiting for quorate-clusterfs";
+    }
+    String trouble = "";
+    try {
+      if (mayWrite()) {
+        ensure();
+      }
+    } catch (IOException | InvalidInput notWritable) {
+      trouble = "keys cannot be made in /etc/pve: " + notWritable.getMessage();
+    }
+    try {
+      return load() ? "" : trouble;
+    } catch (IOException | InvalidInput missing) {
+      return trouble.isEmpty() ? "no certificate: " + missing.getMessage() : trouble;
+    }
+  }
+
+  /** A tree that is not the cluster's yet must not get an authority of its own. */
+  private boolean mayWrite() {
+    try {
+      ClusterInfo info = cluster.info();
+      return info.quorate() && info.synced();
+    } catch (Refused nobodyToAsk) {
+      // On top of another /etc/pve (a pmxcfs) the files themselves say whether they are writable.
+      return true;
+    }
+  }
+
+  private synchronized void ensure() throws IOException {
+    for (Path file : keys.ensure(settings.node(), addresses, Instant.now())) {
+      LOG.info("wrote {}", file);
+    }
+  }
+
+  /** Whether there is an identity that serves. */
+  private boolean load() throws IOException {
+    NodeTls loaded = tls;
+    if (loaded == null) {
+      loaded = NodeTls.load(keys, settings.node());
+      tls = loaded;
+      others = new HttpsNodes(loaded, this::address);
+    } else if (loaded.reload()) {
+      LOG.info("took up a new certificate");
+      HttpsNodes nodes = others;
+      if (nodes != null) {
+        nodes.forgetConnections();
+      }
+    }
+    return true;
+  }
+
+  private Optional<HttpsNodes.Address> address(NodeName node) {
+    try {
+      return cluster
+          .info()
+          .node(node)
+          .filter(known -> !known.ip().isEmpty())
+          .map(known -> new HttpsNodes.Address(known.ip(), ApiSettings.PORT));
+    } catch (Refused unavailable) {
+      throw ApiException.of(unavailable);
+    }
+  }
+
+  private ConsoleBackend console(NodeName node, Request request) throws IOException {
+    HttpsNodes nodes = others;
+    if (nodes == null) {
+      throw new IOException("this node has no certificate yet");
+    }
+    return nodes.console(node, request);
+  }
+
+  private RestServer open(
+      NodeTls tls, Dispatcher dispatcher, Sessions sessions, ConsoleTickets consoles)
+      throws IOException {
+    RestServer.Listen listen =
+        new RestServer.Listen(
+            InetAddress.ofLiteral(settings.address()),
+            settings.port(),
+            RestServer.Listen.REFUSAL_DELAY);
+    RestServer opened =
+        RestServer.start(
+            listen,
+            tls,
+            dispatcher,
+            sessions,
+            new NodeConsoles(settings.node(), consoles, this::console));
+    LOG.info("listening on port {}", opened.port());
+    return opened;
+  }
+
+  private void trouble(String text) {
+    if (!text.equals(lastTrouble) && !text.isEmpty()) {
+      LOG.warn("{}", text);
+    }
+    lastTrouble = text;
+  }
+
+  @Override
+  public void close() {
+    RestServer opened = server;
+    if (opened != null) {
+      opened.close();
+    }
+  }
+}

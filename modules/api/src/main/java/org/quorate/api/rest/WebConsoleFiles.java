@@ -1,0 +1,116 @@
+package org.quorate.api.rest;
+
+import io.helidon.http.HeaderName;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.Handler;
+import io.helidon.webserver.http.ServerRequest;
+import io.helidon.webserver.http.ServerResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.quorate.api.ApiException;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * The web console, which the module web builds: its page at {@code /}, and what that loads from
+ * {@code /console/}. Browsers keep what lies in {@code assets/}, whose names change with the
+ * contents; for the rest they ask each time, so that an upgrade is seen at once.
+ */
+final class WebConsoleFiles implements Handler {
+  static final String BASE = "/console/";
+
+  private static final String PAGE = "index.html";
+  private static final String ASSETS = "assets/";
+
+  /** Leaves no way out of the directory: one level below it, no dot but the ending's. */
+  private static final Pattern NAME =
+      Pattern.compile("(?:assets/)?[A-Za-z0-9_-]{1,80}\\.(html|js|css|svg|txt)");
+
+  private static final Map<String, String> TYPES =
+      Map.of(
+          "html", "text/html;charset=UTF-8",
+          "js", "text/javascript;charset=UTF-8",
+          "css", "text/css;charset=UTF-8",
+          "svg", "image/svg+xml",
+          "txt", "text/plain;charset=UTF-8");
+
+  /**
+   * Only what this server sends runs, and no text can become markup but by Svelte's templates.
+   * Pictures as data are the parts of a guest's screen and its mouse pointer.
+   */
+  private static final Map<HeaderName, String> SAFETY =
+      Map.of(
+          HeaderNames.create("Content-Security-Policy"),
+          "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
+              + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+              + " require-trusted-types-for 'script'; trusted-types svelte-trusted-html",
+          HeaderNames.create("X-Content-Type-Options"),
+          "nosniff",
+          HeaderNames.create("Referrer-Policy"),
+          "no-referrer");
+
+  private final Map<String, ConsoleFile> files = new ConcurrentHashMap<>();
+
+  @Override
+  public void handle(ServerRequest request, ServerResponse response) {
+    String path = request.prologue().uriPath().rawPath();
+    String name = path.equals("/") ? PAGE : path.substring(BASE.length());
+    Optional<ConsoleFile> found = file(name);
+    if (found.isEmpty()) {
+      Replies.error(
+          request,
+          response,
+          ReplyFormat.JSON,
+          new ApiException(404, "the console has no such file"));
+      return;
+    }
+    ConsoleFile file = found.get();
+    SAFETY.forEach(response::header);
+    response.header(
+        HeaderNames.CACHE_CONTROL,
+        name.startsWith(ASSETS) ? "max-age=31536000, immutable" : "no-cache");
+    response.header(HeaderNames.ETAG, file.tag());
+    response.header(HeaderNames.VARY, "Accept-Encoding");
+    if (request.headers().first(HeaderNames.IF_NONE_MATCH).filter(file.tag()::equals).isPresent()) {
+      response.status(Status.NOT_MODIFIED_304).send();
+      return;
+    }
+    response.header(HeaderNames.CONTENT_TYPE, file.type());
+    if (Replies.acceptsGzip(request)) {
+      response.header(HeaderNames.CONTENT_ENCODING, "gzip");
+      response.send(file.compressed());
+    } else {
+      response.send(file.plain());
+    }
+  }
+
+  private Optional<ConsoleFile> file(String name) {
+    var ending = NAME.matcher(name);
+    if (!ending.matches()) {
+      return Optional.empty();
+    }
+    ConsoleFile known = files.get(name);
+    if (known != null) {
+      return Optional.of(known);
+    }
+    Optional<ConsoleFile> read = read(name, TYPES.getOrDefault(ending.group(1), ""));
+    read.ifPresent(file -> files.put(name, file));
+    return read;
+  }
+
+  private static Optional<ConsoleFile> read(String name, String type) {
+    try (InputStream in = WebConsoleFiles.class.getResourceAsStream(BASE + name)) {
+      return in == null
+          ? Optional.empty()
+          : Optional.of(
+              new ConsoleFile(type, ReadLimit.DEFAULT.readBytes(in, "console file " + name)));
+    } catch (IOException damaged) {
+      throw new UncheckedIOException(damaged);
+    }
+  }
+}

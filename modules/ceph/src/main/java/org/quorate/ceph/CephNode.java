@@ -1,0 +1,108 @@
+package org.quorate.ceph;
+
+import java.io.IOException;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.CephConfig;
+import org.quorate.storage.block.ProgramRunner;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * This node and what it has of Ceph.
+ *
+ * @param etcPve normally {@code /etc/pve}; keys are in {@code priv}
+ * @param root below which {@code /var/lib/ceph} and {@code /etc/ceph} are, normally {@code /}
+ * @param programs runs the host's programs
+ */
+public record CephNode(
+    NodeName node, Path etcPve, Path root, SharedConfig shared, ProgramRunner programs) {
+  private static final String CONNECT_LIMIT_S = "20";
+
+  /** The administrator's key. */
+  Path adminKey() {
+    return etcPve.resolve("priv/ceph.client.admin.keyring");
+  }
+
+  /** The key that all monitors have. */
+  Path monitorKey() {
+    return etcPve.resolve("priv/ceph.mon.keyring");
+  }
+
+  Path configFile() {
+    return etcPve.resolve("ceph.conf");
+  }
+
+  /**
+   * What the nodes share.
+   *
+   * @throws InvalidInput before {@code pveceph init}
+   */
+  CephConfig config() throws IOException {
+    return shared
+        .read()
+        .filter(config -> config.global("fsid").isPresent())
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    "this cluster has no Ceph yet: 'pveceph init --network 10.0.3.0/24' begins"
+                        + " one, with the network for it"));
+  }
+
+  /** Refuses a node without Ceph's programs. */
+  void requireInstalled() {
+    if (CephPackages.missing(root)) {
+      throw new InvalidInput(
+          "Ceph's programs are not installed on node '" + node + "': run 'pveceph install' there");
+    }
+  }
+
+  /** Runs a command of ceph(8) as its administrator. */
+  public String ceph(String... command) throws IOException {
+    if (!Files.exists(adminKey())) {
+      config();
+      throw new InvalidInput(
+          "Ceph has no monitor yet: 'pveceph mon create' makes one on this node");
+    }
+    List<String> argv = new java.util.ArrayList<>(List.of("ceph", "--conf"));
+    argv.add(configFile().toString());
+    argv.addAll(List.of("--name", "client.admin", "--keyring", adminKey().toString()));
+    argv.addAll(List.of("--connect-timeout", CONNECT_LIMIT_S));
+    argv.addAll(List.of(command));
+    return programs.run(argv);
+  }
+
+  /** The same, answered as JSON. */
+  public JsonNode json(String... command) throws IOException {
+    List<String> words = new java.util.ArrayList<>(List.of(command));
+    words.addAll(List.of("--format", "json"));
+    String answer = ceph(words.toArray(String[]::new));
+    try {
+      return JsonMapper.shared().readTree(answer);
+    } catch (JacksonException malformed) {
+      throw new IOException("'ceph " + String.join(" ", command) + "' gave no JSON", malformed);
+    }
+  }
+
+  /** This node's address in the first of the networks that it is in. */
+  static Optional<String> address(String networks) throws IOException {
+    for (String text : networks.split("[,\\s]+", -1)) {
+      Subnet subnet = Subnet.parse(text);
+      for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
+        for (InterfaceAddress own : device.getInterfaceAddresses()) {
+          if (subnet.contains(own.getAddress())) {
+            return Optional.of(own.getAddress().getHostAddress().replaceFirst("%.*", ""));
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,144 @@
+package org.quorate.ceph;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.config.CephConfig;
+
+/** The beginning and the end of the nodes' own Ceph. */
+public final class CephSetup {
+  private final CephNode place;
+  private final Daemons daemons;
+
+  public CephSetup(CephNode place) {
+    this.place = place;
+    daemons = new Daemons(place);
+  }
+
+  /**
+   * What a new cluster is to be like.
+   *
+   * @param network for clients and monitors; empty for the node's own
+   * @param clusterNetwork between OSDs; empty for the same
+   * @param size how many copies of each object there are
+   * @param minSize with fewer nothing is written
+   */
+  public record Wish(
+      Optional<String> network,
+      Optional<String> clusterNetwork,
+      boolean authenticated,
+      int size,
+      int minSize) {}
+
+  /** Writes the shared {@code ceph.conf}; one that is there keeps what it says. */
+  public void begin(Wish wish) throws IOException {
+    place.requireInstalled();
+    if (wish.minSize() > wish.size()) {
+      throw new InvalidInput(
+          "min_size " + wish.minSize() + " is more than the " + wish.size() + " copies of 'size'");
+    }
+    for (String network : wish.network().stream().toList()) {
+      if (CephNode.address(network).isEmpty()) {
+        throw new InvalidInput(
+            "node '" + place.node() + "' has no address in " + network + ": give it one first");
+      }
+    }
+    for (String network : wish.clusterNetwork().stream().toList()) {
+      Subnet.parse(network);
+    }
+    place.shared().edit(before -> before.global("fsid").isPresent() ? before : fresh(before, wish));
+    link();
+  }
+
+  private static CephConfig fresh(CephConfig before, Wish wish) {
+    String login = wish.authenticated() ? "cephx" : "none";
+    CephConfig config =
+        before
+            .withGlobal("auth_client_required", login)
+            .withGlobal("auth_cluster_required", login)
+            .withGlobal("auth_service_required", login)
+            .withGlobal("fsid", UUID.randomUUID().toString())
+            .withGlobal("mon_allow_pool_delete", "true")
+            .withGlobal("osd_pool_default_min_size", Integer.toString(wish.minSize()))
+            .withGlobal("osd_pool_default_size", Integer.toString(wish.size()));
+    if (wish.network().isPresent()) {
+      config = config.withGlobal("public_network", wish.network().get());
+    }
+    Optional<String> inner = wish.clusterNetwork().or(wish::network);
+    if (inner.isPresent()) {
+      config = config.withGlobal("cluster_network", inner.get());
+    }
+    return config.with("client", "keyring", "/etc/pve/priv/$cluster.$name.keyring");
+  }
+
+  /** Ceph's programs look for the file in a directory of their own. */
+  void link() throws IOException {
+    Path own = place.root().resolve("etc/ceph/ceph.conf");
+    Files.createDirectories(place.root().resolve("etc/ceph"));
+    if (Files.isSymbolicLink(own) && Files.readSymbolicLink(own).equals(place.configFile())) {
+      return;
+    }
+    if (Files.exists(own, LinkOption.NOFOLLOW_LINKS)) {
+      throw new InvalidInput(
+          "'" + own + "' describes another Ceph: move it away if this node does not need it");
+    }
+    Files.createSymbolicLink(own, place.configFile());
+  }
+
+  /**
+   * Removes what this node has of Ceph, and after the last node what they shared.
+   *
+   * @param logs whether its logs go, too
+   */
+  public void purge(boolean logs, Progress progress) throws IOException {
+    List<String> left = new ArrayList<>();
+    for (DaemonType kind : DaemonType.values()) {
+      for (String id : daemons.ids(kind)) {
+        left.add("'pveceph " + kind.word() + " destroy " + id + "'");
+      }
+    }
+    Optional<CephConfig> config = place.shared().read();
+    List<String> monitors =
+        config.stream()
+            .flatMap(one -> one.sections().stream())
+            .filter(section -> section.startsWith("mon."))
+            .toList();
+    List<String> here = daemons.ids(DaemonType.MONITOR);
+    boolean last =
+        monitors.isEmpty()
+            || monitors.equals(List.of("mon." + place.node()))
+            || monitors.equals(here.stream().map(id -> "mon." + id).toList());
+    if (!left.isEmpty() && !(last && left.size() == here.size())) {
+      throw new InvalidInput(
+          "node '"
+              + place.node()
+              + "' still takes part in Ceph, and its data would be lost: remove its daemons first,"
+              + " with "
+              + String.join(", ", left));
+    }
+    for (String id : here) {
+      daemons.stop(DaemonType.MONITOR, id);
+      daemons.remove(DaemonType.MONITOR, id);
+      progress.line("removed the last monitor, '" + id + "'");
+    }
+    Path own = place.root().resolve("etc/ceph/ceph.conf");
+    if (Files.isSymbolicLink(own)) {
+      Files.delete(own);
+    }
+    if (logs) {
+      Daemons.delete(place.root().resolve("var/log/ceph"));
+    }
+    if (last && config.isPresent()) {
+      place.shared().edit(before -> CephConfig.parse(""));
+      Files.deleteIfExists(place.adminKey());
+      Files.deleteIfExists(place.monitorKey());
+      progress.line("removed /etc/pve/ceph.conf and its keys: the cluster has no Ceph any more");
+    }
+  }
+}

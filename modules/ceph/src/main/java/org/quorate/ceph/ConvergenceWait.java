@@ -1,0 +1,46 @@
+package org.quorate.ceph;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Waits a while for what comes by itself some seconds after a change of the cluster. */
+final class ConvergenceWait {
+  private static final int LOOKS = 30;
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private ConvergenceWait() {}
+
+  /** Asks Ceph. */
+  @FunctionalInterface
+  interface Reading<T> {
+    T read() throws IOException;
+  }
+
+  /** What is still to come, for people; empty when there is nothing to wait for. */
+  @FunctionalInterface
+  interface Missing<T> {
+    Optional<String> in(T facts) throws IOException;
+  }
+
+  /** The last reading: nothing is missing in it, or the time is up. */
+  static <T> T await(Reading<T> reading, Missing<T> missing, Progress progress) throws IOException {
+    T facts = reading.read();
+    try {
+      for (int looks = 0; looks < LOOKS; looks++) {
+        Optional<String> what = missing.in(facts);
+        if (what.isEmpty()) {
+          break;
+        }
+        if (looks == 0) {
+          progress.line("waiting for " + what.get());
+        }
+        Thread.sleep(PAUSE);
+        facts = reading.read();
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+    return facts;
+  }
+}

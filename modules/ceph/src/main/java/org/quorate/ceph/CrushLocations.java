@@ -1,0 +1,75 @@
+package org.quorate.ceph;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import org.quorate.model.config.Sites;
+import org.quorate.model.io.ReadLimit;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Tells Ceph at which site this node stands, as the cluster's own file says: its CRUSH map calls
+ * sites 'datacenter', and so do its monitors' locations.
+ */
+final class CrushLocations {
+  static final String BUCKET = "datacenter";
+
+  private final CephNode place;
+
+  CrushLocations(CephNode place) {
+    this.place = place;
+  }
+
+  /** Which nodes stand together. */
+  Sites sites() throws IOException {
+    try {
+      return Sites.parse(ReadLimit.DEFAULT.readString(place.etcPve().resolve(Sites.PATH)));
+    } catch (NoSuchFileException none) {
+      return Sites.NONE;
+    }
+  }
+
+  /** Where this node stands; empty while nobody said. */
+  Optional<String> site() throws IOException {
+    return sites().of(place.node());
+  }
+
+  /** Puts this node's host, with the OSDs on it, below its site. */
+  void placeHost(Progress progress) throws IOException {
+    Optional<String> site = site();
+    if (site.isPresent()) {
+      placeHost(place.node().value(), site.get(), progress);
+    }
+  }
+
+  /** Puts a host, with the OSDs on it, below a site. */
+  void placeHost(String host, String site, Progress progress) throws IOException {
+    if (!hasBucket(site)) {
+      place.ceph("osd", "crush", "add-bucket", site, BUCKET);
+      place.ceph("osd", "crush", "move", site, "root=default");
+    }
+    if (!hasBucket(host)) {
+      place.ceph("osd", "crush", "add-bucket", host, "host");
+    }
+    place.ceph("osd", "crush", "move", host, BUCKET + "=" + site);
+    progress.line("Ceph places data on " + host + " as at site '" + site + "'");
+  }
+
+  private boolean hasBucket(String name) throws IOException {
+    for (JsonNode node : place.json("osd", "crush", "tree").path("nodes")) {
+      if (node.path("name").asString("").equals(name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Tells the monitors where this node's one stands. */
+  void placeMonitor(String id, Progress progress) throws IOException {
+    Optional<String> site = site();
+    if (site.isPresent()) {
+      place.ceph("mon", "set_location", id, BUCKET + "=" + site.get());
+      progress.line("monitor '" + id + "' stands at site '" + site.get() + "'");
+    }
+  }
+}

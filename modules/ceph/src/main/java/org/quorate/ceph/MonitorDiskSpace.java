@@ -1,0 +1,33 @@
+package org.quorate.ceph;
+
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.quorate.model.InvalidInput;
+
+/** The file system that a monitor is to write to. */
+record MonitorDiskSpace(Path directory, long freeBytes, long allBytes) {
+  /** Ceph's {@code mon_data_avail_crit}: with less a monitor ends itself. */
+  private static final long CRITICAL_PERCENT = 5;
+
+  static MonitorDiskSpace of(Path directory) throws IOException {
+    FileStore store = Files.getFileStore(directory);
+    return new MonitorDiskSpace(directory, store.getUsableSpace(), store.getTotalSpace());
+  }
+
+  /** Refuses one on which a monitor would not stay up. */
+  void require() {
+    long percent = allBytes == 0 ? 100 : 100 * freeBytes / allBytes;
+    if (percent <= CRITICAL_PERCENT) {
+      throw new InvalidInput(
+          "the file system of '"
+              + directory
+              + "' has "
+              + percent
+              + " % free, and a monitor ends itself at "
+              + CRITICAL_PERCENT
+              + " %: make room first");
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package org.quorate.ceph;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.ceph.MonitorStandby.Seen;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Has this node's monitors stand back and return as {@link MonitorStandby} says. */
+public final class MonitorStandbyService implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MonitorStandbyService.class);
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(3);
+  private static final int MAX_ANSWER_BYTES = 4 << 20;
+
+  /** Whether the cluster of nodes has quorum here; fails while that is not known. */
+  @FunctionalInterface
+  public interface Quorum {
+    boolean here() throws IOException;
+  }
+
+  private final CephNode place;
+  private final Path marks;
+  private final Quorum quorum;
+  private final Daemons daemons;
+  private final Map<String, MonitorStandby> known = new HashMap<>();
+  private final Thread thread;
+
+  /**
+   * @param run a directory that is empty after a boot; it keeps which monitors were stopped
+   */
+  public MonitorStandbyService(CephNode place, Path run, Quorum quorum) {
+    this.place = place;
+    this.marks = run;
+    this.quorum = quorum;
+    this.daemons = new Daemons(place);
+    thread = Thread.ofPlatform().daemon().name("ceph monitor").unstarted(this::run);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        Thread.sleep(LOOK_EVERY);
+        try {
+          for (String id : daemons.ids(DaemonType.MONITOR)) {
+            look(id);
+          }
+        } catch (IOException failed) {
+          LOG.debug("this node's Ceph monitor is not looked after now", failed);
+        }
+      }
+    } catch (InterruptedException closed) {
+      LOG.debug("no longer looking after Ceph's monitors");
+    }
+  }
+
+  private void look(String id) throws IOException {
+    Path mark = marks.resolve("ceph-mon-" + id + ".stopped");
+    boolean stopped = Files.exists(mark);
+    MonitorStandby state = known.computeIfAbsent(id, same -> new MonitorStandby());
+    Optional<Seen> seen = stopped ? Optional.empty() : seen(id);
+    switch (state.step(quorum.here(), stopped, seen)) {
+      case NONE -> {}
+      case STOP -> {
+        Files.writeString(mark, "");
+        daemons.systemctl("stop", Daemons.unit(DaemonType.MONITOR, id));
+        LOG.warn(
+            "stopped Ceph's monitor '{}': the sites do not see each other, and Ceph goes on where the"
+                + " cluster has quorum. It starts again when this node has that",
+            id);
+      }
+      case START -> {
+        daemons.systemctl("start", Daemons.unit(DaemonType.MONITOR, id));
+        Files.delete(mark);
+        LOG.info("started Ceph's monitor '{}' again", id);
+      }
+    }
+  }
+
+  private Optional<Seen> seen(String id) {
+    Path socket = place.root().resolve("run/ceph/ceph-mon." + id + ".asok");
+    try {
+      return MonitorStandby.read(JsonMapper.shared().readTree(ask(socket)));
+    } catch (IOException | JacksonException away) {
+      return Optional.empty(); // it starts, or was stopped by somebody
+    }
+  }
+
+  /** Ceph's admin socket takes a command that ends with 0, and tells the answer's length first. */
+  private static String ask(Path socket) throws IOException {
+    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      channel.connect(UnixDomainSocketAddress.of(socket));
+      ByteBuffer question =
+          ByteBuffer.wrap(
+              "{\"prefix\":\"mon_status\",\"format\":\"json\"}\0".getBytes(StandardCharsets.UTF_8));
+      while (question.hasRemaining()) {
+        channel.write(question);
+      }
+      int length = read(channel, Integer.BYTES).getInt();
+      if (length < 0 || length > MAX_ANSWER_BYTES) {
+        throw new IOException("'" + socket + "' gave no answer");
+      }
+      return StandardCharsets.UTF_8.decode(read(channel, length)).toString();
+    }
+  }
+
+  private static ByteBuffer read(SocketChannel channel, int length) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(length);
+    while (buffer.hasRemaining()) {
+      if (channel.read(buffer) < 0) {
+        throw new IOException("Ceph's monitor closed its socket");
+      }
+    }
+    return buffer.flip();
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,133 @@
+package org.quorate.ceph;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Whether there are hosts enough for the copies that pools need; each copy is on a host of its own.
+ *
+ * @param osds those that run and that data is placed on
+ * @param pools of guests and files
+ */
+record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
+  /** What Ceph's managers note of disks; no guest waits for it. The name depends on the release. */
+  private static final Set<String> OF_MANAGERS = Set.of(".mgr", "device_health_metrics");
+
+  /**
+   * @param kind of its disk, Ceph's device class: {@code hdd}, {@code ssd}, …
+   */
+  record Osd(int id, String host, String kind) {}
+
+  record Pool(String name, int size, int minSize) {}
+
+  ReplicaCheck {
+    osds = List.copyOf(osds);
+    pools = List.copyOf(pools);
+  }
+
+  /** As they are now. */
+  static ReplicaCheck of(CephNode place) throws IOException {
+    return read(place.json("osd", "tree"), place.json("osd", "pool", "ls", "detail"));
+  }
+
+  /**
+   * As they are when OSDs that were just made have started, if there are too few without them.
+   *
+   * @param hosts that are wanted
+   */
+  static ReplicaCheck settled(CephNode place, int hosts, Progress progress) throws IOException {
+    return ConvergenceWait.await(
+        () -> of(place),
+        now -> {
+          long starting = now.hosts() < hosts ? starting(place.json("osd", "dump")) : 0;
+          return starting == 0
+              ? Optional.empty()
+              : Optional.of(starting + " OSDs that were just made");
+        },
+        progress);
+  }
+
+  /**
+   * How many have never run yet.
+   *
+   * @param dump of {@code ceph osd dump}
+   */
+  static long starting(JsonNode dump) {
+    long starting = 0;
+    for (JsonNode osd : dump.path("osds")) {
+      for (JsonNode state : osd.path("state")) {
+        starting += state.asString("").equals("new") ? 1 : 0;
+      }
+    }
+    return starting;
+  }
+
+  /**
+   * @param tree of {@code ceph osd tree}
+   * @param details of {@code ceph osd pool ls detail}
+   */
+  static ReplicaCheck read(JsonNode tree, JsonNode details) {
+    Map<Integer, String> in = new HashMap<>();
+    for (JsonNode node : tree.path("nodes")) {
+      if (node.path("type").asString("").equals("osd")
+          && node.path("status").asString("").equals("up")
+          && node.path("reweight").asDouble(0) > 0) {
+        in.put(node.path("id").asInt(-1), node.path("device_class").asString(""));
+      }
+    }
+    List<Osd> osds = new ArrayList<>();
+    for (JsonNode node : tree.path("nodes")) {
+      if (node.path("type").asString("").equals("host")) {
+        for (JsonNode child : node.path("children")) {
+          String kind = in.get(child.asInt(-1));
+          if (kind != null) {
+            osds.add(new Osd(child.asInt(-1), node.path("name").asString(""), kind));
+          }
+        }
+      }
+    }
+    List<Pool> pools = new ArrayList<>();
+    for (JsonNode pool : details) {
+      String name = pool.path("pool_name").asString("");
+      if (!OF_MANAGERS.contains(name)) {
+        pools.add(new Pool(name, pool.path("size").asInt(0), pool.path("min_size").asInt(0)));
+      }
+    }
+    return new ReplicaCheck(osds, pools);
+  }
+
+  /** Those on disks of one kind. */
+  ReplicaCheck on(String kind) {
+    return new ReplicaCheck(osds.stream().filter(osd -> osd.kind().equals(kind)).toList(), pools);
+  }
+
+  /** How many hosts data is placed on. */
+  long hosts() {
+    return osds.stream().map(Osd::host).distinct().count();
+  }
+
+  /** Why some cannot be missed: a pool could not be written to any more. */
+  Optional<String> without(Set<Integer> ids) {
+    ReplicaCheck rest =
+        new ReplicaCheck(osds.stream().filter(osd -> !ids.contains(osd.id())).toList(), pools);
+    long hosts = rest.hosts();
+    return pools.stream()
+        .filter(pool -> hosts < pool.minSize())
+        .findFirst()
+        .map(
+            pool ->
+                "pool '"
+                    + pool.name()
+                    + "' needs "
+                    + pool.minSize()
+                    + " copies on hosts of their own to be written, and OSDs would be left on "
+                    + hosts
+                    + ". Add an OSD on another host first");
+  }
+}

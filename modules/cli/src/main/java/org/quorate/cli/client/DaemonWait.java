@@ -1,0 +1,82 @@
+package org.quorate.cli.client;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.quorate.model.process.Program;
+
+/** A command that was typed while quorate-api starts waits for it; one without a daemon ends. */
+final class DaemonWait {
+  /**
+   * A busy host takes some seconds to start it; a daemon that dies again and again never answers.
+   */
+  private static final long LIMIT_NANOS = 60_000_000_000L;
+
+  private static final long POLL_MS = 100;
+
+  private final Path socket;
+  private final BooleanSupplier underWay;
+  private final PrintStream err;
+
+  /**
+   * @param underWay whether the service manager is starting the daemon, or says that it runs
+   */
+  DaemonWait(Path socket, BooleanSupplier underWay, PrintStream err) {
+    this.socket = socket;
+    this.underWay = underWay;
+    this.err = err;
+  }
+
+  int run(List<String> argv, IOException unreachable) {
+    boolean denied = String.valueOf(unreachable.getMessage()).contains("Permission denied");
+    if (!denied && underWay.getAsBoolean()) {
+      err.println("quorate-api is starting ...");
+      long end = System.nanoTime() + LIMIT_NANOS;
+      do {
+        try (SocketChannel channel = Client.connect(socket)) {
+          return Client.converse(channel, argv);
+        } catch (IOException notYet) {
+          pause();
+        }
+      } while (System.nanoTime() - end < 0 && underWay.getAsBoolean());
+    }
+    return Client.cannotRun(
+        argv.getFirst(),
+        "quorate-api does not answer at "
+            + socket
+            + ": start it with 'systemctl start quorate-api'"
+            + " (needs root), its log says why it ended");
+  }
+
+  private static void pause() {
+    try {
+      Thread.sleep(POLL_MS);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** While the host boots, the daemon's turn may be still to come. */
+  static boolean isUnderWay() {
+    return Set.of("active", "activating", "reloading").contains(said("is-active", "quorate-api"))
+        || Set.of("initializing", "starting").contains(said("is-system-running"));
+  }
+
+  private static String said(String... question) {
+    String[] argv = new String[question.length + 1];
+    argv[0] = "systemctl";
+    System.arraycopy(question, 0, argv, 1, question.length);
+    try {
+      return Program.run(List.of(argv), Program.NO_LIMIT).output().strip();
+    } catch (IOException noServiceManager) {
+      return "";
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return "";
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package org.quorate.cli.qm;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.local.CommandSession;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** A program's command line as text that a shell takes back. */
+final class ShellQuoting {
+  private static final String PRETTY = "--pretty";
+
+  private ShellQuoting() {}
+
+  /** For the command {@code showcmd}, if it is there. */
+  static void offerPretty(CommandSpec qm) {
+    CommandLine command = qm.subcommands().get("showcmd");
+    if (command != null) {
+      command
+          .getCommandSpec()
+          .addOption(
+              OptionSpec.builder(PRETTY)
+                  .type(boolean.class)
+                  .description("An option a line.")
+                  .build());
+    }
+  }
+
+  static int show(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    List<String> words = new ArrayList<>();
+    if (answer instanceof Map<?, ?> preview
+        && preview.get("words") instanceof List<?> all
+        && preview.get("missing") instanceof List<?> missing) {
+      all.forEach(word -> words.add(quoted(String.valueOf(word))));
+      missing.forEach(what -> session.err().println("missing: " + what));
+    }
+    boolean pretty = parsed.hasMatchedOption(PRETTY);
+    StringBuilder text = new StringBuilder();
+    for (String word : words) {
+      boolean option = word.startsWith("-");
+      text.append(text.isEmpty() ? "" : pretty && option ? " \\\n  " : " ").append(word);
+    }
+    session.out().println(text);
+    return 0;
+  }
+
+  static int text(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    session.out().print(String.valueOf(answer).replace("\r", ""));
+    return 0;
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[A-Za-z0-9_./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,81 @@
+package org.quorate.cli.training;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.api.daemon.ApiDaemon;
+import org.quorate.api.daemon.ApiSettings;
+import org.quorate.cli.Programs;
+import org.quorate.model.NodeName;
+import org.quorate.model.training.ClassPreloader;
+
+/**
+ * Runs quorate-api in a directory of its own, on a free port of the loopback interface, and writes
+ * every program's manual page there. What the JVM loads for it is what the daemon needs to start;
+ * whatever it may need later is loaded at the end. Arguments: the directory, then the programs.
+ */
+public final class AotTraining {
+  private static final Duration LIMIT = Duration.ofSeconds(120);
+
+  /** Other threads load classes for a moment yet; each rehearsal is to load the same. */
+  private static final Duration SETTLING = Duration.ofSeconds(3);
+
+  private AotTraining() {}
+
+  /** Exit code 1 when the daemon did not open its port. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    Path directory = Path.of(arguments[0]);
+    Path etcPve = Files.createDirectories(directory.resolve("pve"));
+    Files.writeString(etcPve.resolve(".version"), "{}\n"); // as if the file system were mounted
+    ApiDaemon daemon = new ApiDaemon(settings(directory, etcPve));
+    Thread serving = Thread.ofPlatform().daemon().start(() -> serve(daemon));
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (daemon.port().isEmpty() && serving.isAlive() && System.nanoTime() - end < 0) {
+      Thread.sleep(50);
+    }
+    for (String program : List.of(arguments).subList(1, arguments.length)) {
+      write(directory.resolve(program + ".1"), program, daemon);
+    }
+    ClassPreloader.load(ClassPreloader.OURS);
+    Thread.sleep(SETTLING);
+    System.exit(daemon.port().isPresent() ? 0 : 1);
+  }
+
+  private static void serve(ApiDaemon daemon) {
+    try {
+      daemon.serve();
+    } catch (IOException | InterruptedException ended) {
+      System.err.println("quorate-api: " + ended.getMessage());
+    }
+  }
+
+  private static void write(Path page, String program, ApiDaemon daemon) throws IOException {
+    try (PrintStream out = new PrintStream(page.toFile(), StandardCharsets.UTF_8)) {
+      int code =
+          new Programs()
+              .run(List.of("quorate", "manual", program), new CapturedSession(out, daemon));
+      if (code != 0) {
+        throw new IOException("the manual page of " + program + " could not be made");
+      }
+    }
+  }
+
+  private static ApiSettings settings(Path directory, Path etcPve) {
+    return new ApiSettings(
+        new NodeName("localhost"),
+        "127.0.0.1",
+        0,
+        etcPve,
+        directory.resolve("clusterfs.sock"),
+        directory.resolve("api.sock"),
+        directory.resolve("run"),
+        directory.resolve("tasks"),
+        directory.resolve("state"),
+        Path.of("/etc/pam.d"),
+        "quorate");
+  }
+}

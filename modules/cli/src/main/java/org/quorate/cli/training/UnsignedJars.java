@@ -1,0 +1,64 @@
+package org.quorate.cli.training;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Locale;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Takes the signatures out of JAR files. The JVM would check each anew at every start (a third of a
+ * second of processor time for Bouncy Castle's), and keeps no class of a signed file in its
+ * archives. Arguments: the files; those without a signature stay as they are.
+ */
+public final class UnsignedJars {
+  private UnsignedJars() {}
+
+  /** Changes the files in place, each in one step. */
+  public static void main(String[] arguments) throws IOException {
+    for (String argument : arguments) {
+      Path jar = Path.of(argument);
+      try (ZipFile signed = new ZipFile(jar.toFile())) {
+        if (signed.stream().noneMatch(UnsignedJars::isSignature)) {
+          continue;
+        }
+        Path unsigned = Path.of(argument + ".new");
+        copy(signed, unsigned);
+        Files.move(unsigned, jar, StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+  }
+
+  private static boolean isSignature(ZipEntry entry) {
+    return entry
+        .getName()
+        .toUpperCase(Locale.ROOT)
+        .matches("META-INF/(SIG-[^/]*|[^/]*\\.(SF|RSA|DSA|EC))");
+  }
+
+  private static void copy(ZipFile signed, Path unsigned) throws IOException {
+    try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(unsigned))) {
+      for (ZipEntry entry : signed.stream().filter(one -> !isSignature(one)).toList()) {
+        ZipEntry copy = new ZipEntry(entry.getName());
+        copy.setTimeLocal(entry.getTimeLocal());
+        out.putNextEntry(copy);
+        try (InputStream in = signed.getInputStream(entry)) {
+          if (entry.getName().equals(JarFile.MANIFEST_NAME)) {
+            Manifest manifest = new Manifest(in);
+            manifest.getEntries().clear(); // a digest for each class
+            manifest.write(out);
+          } else {
+            in.transferTo(out);
+          }
+        }
+        out.closeEntry();
+      }
+    }
+  }
+}

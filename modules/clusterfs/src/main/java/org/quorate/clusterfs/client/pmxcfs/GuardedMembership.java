@@ -1,0 +1,97 @@
+package org.quorate.clusterfs.client.pmxcfs;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.model.NodeName;
+import org.quorate.model.io.DurableFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the HA manager of no quorum while {@link StaleQuorumGuard} has this node wait, and writes
+ * down who acts. Files are written by another thread than the one that judges, since they may take
+ * long.
+ */
+final class GuardedMembership {
+  private static final Logger LOG = LoggerFactory.getLogger(GuardedMembership.class);
+
+  private final Path file;
+  private final boolean writes;
+  private final Consumer<String> say;
+  private final StaleQuorumGuard loneReturn = new StaleQuorumGuard();
+
+  /** As last read; set by the thread that judges. */
+  private volatile LastActiveNodes last = LastActiveNodes.NO_DEVICE;
+
+  /** Who acts with this node now; empty = this node does not. Set by the thread that judges. */
+  private volatile Set<NodeName> acting = Set.of();
+
+  /** Whom this node waits for, as was said last. */
+  private Set<NodeName> said = Set.of();
+
+  /**
+   * @param writes whether this process acts for its node; others only want to know
+   * @param say hears of whom this node waits for
+   */
+  GuardedMembership(Path etcPve, boolean writes, Consumer<String> say) {
+    this.file = etcPve.resolve(LastActiveNodes.PATH);
+    this.writes = writes;
+    this.say = say;
+  }
+
+  void read(LastActiveNodes fresh) {
+    last = fresh;
+  }
+
+  /** The cluster, without quorum if this node has to wait for others. */
+  ClusterInfo judged(ClusterInfo now, long nowMs) {
+    if (!now.clustered() || !now.quorate()) {
+      acting = Set.of();
+      return now;
+    }
+    Set<NodeName> present =
+        now.nodes().stream()
+            .filter(ClusterNode::member)
+            .map(ClusterNode::name)
+            .collect(Collectors.toSet());
+    Set<NodeName> missing = loneReturn.missing(last, now.node(), present, nowMs);
+    acting = missing.isEmpty() ? present : Set.of();
+    if (!missing.equals(said)) {
+      said = missing;
+      say.accept(missing.isEmpty() ? "nobody is waited for any more" : sentence(missing));
+    }
+    return missing.isEmpty() ? now : now.withoutQuorum();
+  }
+
+  private static String sentence(Set<NodeName> missing) {
+    String names = missing.stream().map(NodeName::value).collect(Collectors.joining(" and "));
+    return "this node has quorum by the quorum device alone, and "
+        + names
+        + " may have gone on without it: no guest is started here before that is back, or '"
+        + "quorate ha without NODE' says that it is off";
+  }
+
+  /** Writes down who acts, when that changed; tried again at the next look. */
+  void write() {
+    Set<NodeName> now = acting;
+    if (!writes || !last.device() || now.isEmpty() || now.equals(last.nodes())) {
+      return;
+    }
+    try {
+      write(file, now);
+    } catch (IOException later) {
+      LOG.debug("who acts is not written down: {}", later.getMessage());
+    }
+  }
+
+  static void write(Path file, Set<NodeName> acting) throws IOException {
+    DurableFile.writeReplicated(
+        file, LastActiveNodes.text(acting).getBytes(StandardCharsets.US_ASCII));
+  }
+}

@@ -1,0 +1,78 @@
+package org.quorate.clusterfs.sync;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import org.quorate.clusterfs.Member;
+import org.quorate.clusterfs.wire.Turn;
+import org.quorate.model.InvalidInput;
+
+/**
+ * The queue of members that want to append to each file, in the group's order: all members have the
+ * same one. It is emptied by every round, and members that still want to append ask again.
+ */
+final class AppendQueues {
+  /** Who asks waits for the answer, so only a broken member ever asks for that many. */
+  private static final int MAX = 10_000;
+
+  /**
+   * Somebody's turn.
+   *
+   * @param after the last change that was ordered before it begins
+   */
+  private record Place(Member member, long number, long after) {
+    boolean is(Member other, Turn turn) {
+      return member.equals(other) && number == turn.number();
+    }
+  }
+
+  /** Who waits for each file, in the group's order; whose turn it is stands first. */
+  private final Map<String, Deque<Place>> byPath = new HashMap<>();
+
+  /** How many asked and have not said that their turn is over, for all files. */
+  private int size;
+
+  /** A member wants its turn; {@code position} changes were delivered before. */
+  void asked(Member member, Turn turn, long position) {
+    if (size >= MAX) {
+      throw new InvalidInput("more than " + MAX + " members want to append");
+    }
+    byPath
+        .computeIfAbsent(turn.path(), path -> new ArrayDeque<>())
+        .add(new Place(member, turn.number(), position));
+    size++;
+  }
+
+  /** A member had its turn, or wants it no more; {@code position} changes were delivered before. */
+  void over(Member member, Turn turn, long position) {
+    Deque<Place> places = byPath.get(turn.path());
+    if (places == null || !places.removeIf(place -> place.is(member, turn))) {
+      return;
+    }
+    size--;
+    Place next = places.poll();
+    if (next == null) {
+      byPath.remove(turn.path());
+    } else {
+      places.addFirst(new Place(next.member(), next.number(), position));
+    }
+  }
+
+  /** Whether it is this member's turn, and everything before it is applied. */
+  boolean isOn(Member member, Turn turn, long applied) {
+    Deque<Place> places = byPath.get(turn.path());
+    return places != null
+        && places.getFirst().is(member, turn)
+        && places.getFirst().after() <= applied;
+  }
+
+  int size() {
+    return size;
+  }
+
+  void forget() {
+    byPath.clear();
+    size = 0;
+  }
+}

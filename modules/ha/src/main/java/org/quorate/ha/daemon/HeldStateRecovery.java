@@ -1,0 +1,51 @@
+package org.quorate.ha.daemon;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.ha.files.HeldStates;
+import org.quorate.ha.watch.Rounds;
+import org.quorate.model.NodeName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores the requested states that a lost node had set to {@code ignored} for a call of {@code
+ * qm}. A master of Proxmox VE takes that state at its word and would never recover the guest. It
+ * still fences the node before it does.
+ */
+record HeldStateRecovery(Node node, Duration period) implements Rounds.Round {
+  private static final Logger LOG = LoggerFactory.getLogger("lrm");
+
+  @Override
+  public Duration run() throws Exception {
+    for (NodeName holder : lostHolders()) {
+      var unused =
+          node.edits()
+              .hold(
+                  node.id(),
+                  () -> {
+                    if (lostHolders().contains(holder)) { // it may have returned meanwhile
+                      HeldStates.giveBackAll(node.files(), holder);
+                      LOG.info("restored the requested states of lost node {}'s guests", holder);
+                    }
+                    return holder;
+                  });
+    }
+    return period;
+  }
+
+  private List<NodeName> lostHolders() throws IOException {
+    ClusterInfo info = node.cluster().info().orElse(null);
+    if (info == null || !node.quorate() || !info.synced()) {
+      return List.of();
+    }
+    return HeldStates.parse(node.files().tree().read(HeldStates.PATH).orElse("")).values().stream()
+        .map(HeldStates.Held::node)
+        .filter(holder -> info.node(holder).filter(ClusterNode::member).isEmpty())
+        .distinct()
+        .toList();
+  }
+}

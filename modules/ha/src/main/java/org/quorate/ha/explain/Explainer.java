@@ -1,0 +1,509 @@
+package org.quorate.ha.explain;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.lease.Lease;
+import org.quorate.ha.order.StartWait;
+import org.quorate.ha.placement.Ranking;
+import org.quorate.ha.placement.StartConstraints;
+import org.quorate.ha.placement.StorageConstraints;
+import org.quorate.ha.situation.Situation;
+import org.quorate.ha.status.Disarm;
+import org.quorate.ha.status.GuestLock;
+import org.quorate.ha.status.LrmStatus;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceConfig;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** Explains a service: where it is and why, what it waits for, what comes next and when. */
+public final class Explainer {
+  private static final String NEXT_ROUND = "in the master's next round, within 10 s";
+
+  /** A lock may be taken so long after its holder's last refresh. */
+  private static final int LOCK_SECONDS = 120;
+
+  /**
+   * From a lock's end to the start: a new master's round, and the one that takes the agent lock.
+   */
+  private static final int TAKEOVER_SECONDS = 20;
+
+  /**
+   * What is known beside the situation.
+   *
+   * @param managed the service stands in the resources file, whether its guest exists or not
+   * @param masterIsActive the master gave a sign of life lately
+   * @param lostForSeconds nodes that are lost, and for how long
+   * @param past what was remembered about this service, oldest first
+   * @param waits what its node says that its start waits for, by wall time
+   * @param probe of the service; empty = it has none
+   * @param lock what operation has the guest locked, by its configuration; empty = none
+   * @param nowSeconds wall time
+   * @param downtime why its guest does not run as the record says
+   */
+  public record Facts(
+      boolean managed,
+      boolean masterIsActive,
+      Map<NodeName, Long> lostForSeconds,
+      List<PastDecision> past,
+      List<StartWait> waits,
+      Optional<ProbeText.Facts> probe,
+      String lock,
+      long nowSeconds,
+      Optional<Downtime> downtime) {
+    public Facts {
+      lostForSeconds = Map.copyOf(lostForSeconds);
+      past = List.copyOf(past);
+      waits = List.copyOf(waits);
+    }
+  }
+
+  private final Situation situation;
+  private final ServiceId sid;
+  private final Facts facts;
+  private final List<String> because = new ArrayList<>();
+  private final List<String> waitsFor = new ArrayList<>();
+  private final List<String> next = new ArrayList<>();
+
+  /** The guest is tied to its node or has no usable replica; set before its state is explained. */
+  private boolean cannotFailOver;
+
+  private Explainer(Situation situation, ServiceId sid, Facts facts) {
+    this.situation = situation;
+    this.sid = sid;
+    this.facts = facts;
+  }
+
+  /** Explains. */
+  public static Explanation of(Situation situation, ServiceId sid, Facts facts) {
+    return new Explainer(situation, sid, facts).explained();
+  }
+
+  private Explanation explained() {
+    ServiceConfig config = situation.services().get(sid);
+    ServiceRecord record = situation.status().services().get(sid);
+    if (!facts.masterIsActive()) {
+      waitsFor.add(
+          "no HA master is active: nothing is decided until one is; see 'ha-manager status'");
+    }
+    Disarm disarm = situation.status().disarm();
+    if (disarm != null) {
+      waitsFor.add(
+          "HA is disarmed in mode "
+              + disarm.mode().text()
+              + ": 'ha-manager crm-command arm-ha' ends that");
+    }
+    List<NodeText.Line> nodes = List.of();
+    if (record == null || config == null) {
+      unmanaged(config, record);
+    } else if (situation.status().leavesAlone()) {
+      because.add("it is left to its administrator, who starts, stops and moves it with 'qm'");
+      next.add("when HA is armed again, it is looked after where it is then");
+      return explained(config.home(), "ignore", List.of());
+    } else {
+      Ranking ranking = NodeText.ranking(situation, sid, record);
+      nodes = NodeText.of(situation, sid, record, ranking);
+      Optional<FailoverText> failover = FailoverText.of(situation, sid, record);
+      if (failover.isPresent() && !situation.online().contains(record.node())) {
+        nodes = failover.get().nodes();
+      }
+      cannotFailOver =
+          failover.filter(known -> known.chosen().isEmpty()).isPresent() || pin().isPresent();
+      locked(record);
+      state(config, record, ranking);
+      failover.ifPresent(known -> replicas(known, record));
+      queued(record);
+    }
+    return explained(
+        record != null ? record.node() : config != null ? config.home() : null,
+        record == null
+            ? "not taken up"
+            : facts.downtime().map(Downtime::state).orElse(record.state().text()),
+        nodes);
+  }
+
+  private Explanation explained(@Nullable NodeName node, String state, List<NodeText.Line> nodes) {
+    return new Explanation(
+        sid,
+        node,
+        state,
+        because,
+        nodes,
+        rules(),
+        facts.probe().map(probe -> ProbeText.of(probe, facts.nowSeconds())).orElse(List.of()),
+        waitsFor,
+        next,
+        facts.past());
+  }
+
+  private List<String> rules() {
+    List<String> rules = new ArrayList<>(NodeText.rules(situation, sid));
+    rules.addAll(OrderText.of(situation.order(), sid));
+    return rules;
+  }
+
+  private void unmanaged(@Nullable ServiceConfig config, @Nullable ServiceRecord record) {
+    if (config == null) {
+      because.add(
+          facts.managed()
+              ? "there is no guest for it: create it, or 'ha-manager remove " + sid + "'"
+              : situation.guests().containsKey(sid)
+                  ? "it is not under HA management: 'ha-manager add " + sid + "' takes it up"
+                  : "there is no such guest in this cluster");
+      if (record != null) {
+        next.add("the HA manager forgets it " + NEXT_ROUND);
+      }
+    } else if (config.requested() == RequestedState.IGNORED) {
+      because.add("its requested state is ignored: the HA manager does not look after it");
+    } else {
+      because.add("it was added lately and lies on " + config.home());
+      next.add("the HA manager takes it up " + NEXT_ROUND);
+    }
+  }
+
+  private void state(ServiceConfig config, ServiceRecord record, Ranking ranking) {
+    NodeName node = record.node();
+    switch (record.state()) {
+      case REQUEST_START -> {
+        because.add("it is to be started");
+        next.add(startsOn(record, ranking) + " " + NEXT_ROUND);
+      }
+      case STARTED -> started(config, record, ranking);
+      case MIGRATE, RELOCATE, REQUEST_START_BALANCE -> {
+        because.add("it is on its way from " + node + " to " + record.target());
+        waitsFor.add("the move, which the LRM of " + node + " carries out");
+        next.add("it is started on " + record.target() + " when it has arrived");
+        lost(node);
+      }
+      case REQUEST_STOP -> {
+        because.add("it is to be stopped");
+        waitsFor.add("its shutdown on " + node + ", which is forced after " + seconds(record));
+        next.add(
+            config.requested() == RequestedState.STARTED
+                ? "it is started again when it has stopped"
+                : "it stays stopped until 'ha-manager set " + sid + " --state started'");
+        lost(node);
+      }
+      case STOPPED -> {
+        because.add("its requested state is " + config.requested().text());
+        if (config.requested() == RequestedState.STARTED) {
+          next.add("its start is ordered " + NEXT_ROUND);
+        } else {
+          next.add("nothing until 'ha-manager set " + sid + " --state started'");
+        }
+      }
+      case FENCE -> {
+        because.add("its node " + node + " is lost, so nobody may start it elsewhere yet");
+        fenced(node);
+      }
+      case RECOVERY -> {
+        if (pin().isPresent() && !situation.online().contains(node)) {
+          because.add("its node " + node + " is off, and " + pin().get());
+          waitsFor.add(node + " to return");
+          next.add("it is started again when " + node + " is back");
+          return;
+        }
+        because.add(
+            situation.online().contains(node)
+                    && situation.placement().replicas().guest(sid).isPresent()
+                ? "its node " + node + " was lost and is back"
+                : cannotFailOver
+                    ? "its node " + node + " is off, and no other node can start it from a replica"
+                    : "its node " + node + " is off, and it is free to be started elsewhere");
+        recovery(ranking);
+      }
+      case FREEZE -> {
+        because.add("it is frozen: HA does not start, stop or move it");
+        waitsFor.add(
+            situation.online().contains(node)
+                ? "the LRM of " + node + " to be active again"
+                : node + " to return: a frozen guest does not fail over");
+        next.add("it is looked after again when that LRM reports itself");
+      }
+      case ERROR -> {
+        because.add(
+            record.failedNodes().isEmpty()
+                ? "an operation on it failed in a way that asks for a person"
+                : "it could not be started on " + names(record.failedNodes()));
+        waitsFor.add("a person");
+        next.add(
+            "repair the cause, then 'ha-manager set "
+                + sid
+                + " --state disabled', then '--state started'");
+      }
+    }
+  }
+
+  private Optional<String> pin() {
+    return situation.placement().starts().pin(sid);
+  }
+
+  private void replicas(FailoverText failover, ServiceRecord record) {
+    if (situation.online().contains(record.node())) {
+      failover
+          .guest()
+          .migrationObstacle()
+          .ifPresent(why -> because.add("it cannot migrate: " + why));
+    }
+    next.addAll(failover.sentences());
+  }
+
+  /** Work on a locked guest is left to whoever locked it. */
+  private void locked(ServiceRecord record) {
+    boolean waits =
+        switch (record.state()) {
+          case STARTED -> !record.running();
+          case REQUEST_STOP, MIGRATE, RELOCATE, REQUEST_START_BALANCE -> true;
+          case REQUEST_START, STOPPED, FENCE, RECOVERY, FREEZE, ERROR -> false;
+        };
+    if (waits && GuestLock.isOfAnOperation(facts.lock())) {
+      waitsFor.add(
+          "the operation that has it locked ("
+              + facts.lock()
+              + "); if nothing works on it any more: 'qm unlock "
+              + sid.name()
+              + "'");
+    }
+  }
+
+  private static String seconds(ServiceRecord record) {
+    return record.timeout() == null ? "60 s" : record.timeout() + " s";
+  }
+
+  private static String startsOn(ServiceRecord record, Ranking ranking) {
+    return "it is started on "
+        + ranking.chosen().filter(record.node()::equals).orElse(record.node());
+  }
+
+  private void started(ServiceConfig config, ServiceRecord record, Ranking ranking) {
+    NodeName node = record.node();
+    if (config.requested() != RequestedState.STARTED) {
+      because.add("its requested state is " + config.requested().text());
+      next.add("it is stopped " + NEXT_ROUND);
+      return;
+    }
+    if (facts.lostForSeconds().containsKey(node) || !situation.online().contains(node)) {
+      because.add("its node " + node + " is not there");
+      lost(node);
+      return;
+    }
+    if (facts.downtime().isPresent()) {
+      down(facts.downtime().get(), config, node);
+      return;
+    }
+    pin().ifPresent(pin -> because.add("it cannot fail over: " + pin));
+    if (!record.failedNodes().isEmpty()) {
+      because.add(
+          "starting it failed on "
+              + names(record.failedNodes())
+              + " ("
+              + record.failedNodes().size()
+              + " of "
+              + (config.maxRelocate() + 1)
+              + " nodes it may be tried on)");
+    }
+    if (pin().isEmpty()) {
+      because.add(placed(ranking, node));
+    }
+    if (record.isMarked(ServiceRecord.RECOVERED)) {
+      because.add(
+          "its former node was proven off: locks that it left on images do not keep it from"
+              + " starting");
+    }
+    impaired(node);
+    if (!facts.waits().isEmpty()) {
+      ordered(node);
+    } else if (!record.running()) {
+      waitsFor.add("the LRM of " + node + " to confirm its start");
+    }
+    NodeName better = ranking.chosen().filter(chosen -> !chosen.equals(node)).orElse(null);
+    if (better != null) {
+      next.add(
+          (sid.type().equals("vm") ? "it migrates to " : "it is relocated to ")
+              + better
+              + " "
+              + NEXT_ROUND);
+    }
+    NodeName home = record.maintenanceNode();
+    if (home != null && !home.equals(node)) {
+      next.add("it returns to " + home + " when that node's maintenance ends");
+    }
+  }
+
+  private void down(Downtime downtime, ServiceConfig config, NodeName node) {
+    because.add("it " + downtime.why());
+    StartConstraints starts = situation.placement().starts();
+    if (starts.awaited(sid, node).isPresent()) {
+      waitsFor.add(starts.awaited(sid, node).get() + ", on " + node);
+      boolean stays = config.maxRelocate() == 0 || pin().isPresent();
+      next.add(
+          "it starts by itself when that is over"
+              + (stays ? "" : ", or on another node that can start it")
+              + "; no start is attempted or counted until then");
+      if (pin().isPresent() && namesVolume(starts.awaited(sid, node).get())) {
+        next.add(
+            ("if another node has the disk: 'ha-manager set %s --state ignored', 'qm migrate %s"
+                    + " NODE' on %s, then '--state started'")
+                .formatted(sid, sid.name(), node));
+      }
+    } else if (downtime.state().equals("waiting")) {
+      waitsFor.add("the HA manager of " + node + " to work again, or its lease to run out");
+      next.add(
+          "it is then started on "
+              + node
+              + ", or recovered on another node if "
+              + node
+              + " ever had it under its lease");
+    } else {
+      impaired(node);
+    }
+  }
+
+  /** Nodes report obstacles as text, in which a volume is {@code 'STORAGE:NAME'}. */
+  private boolean namesVolume(String obstacle) {
+    Situation.Guest guest = situation.guests().get(sid);
+    return guest != null
+        && guest.disks().stream().anyMatch(disk -> obstacle.contains("'" + disk.storage() + ":"));
+  }
+
+  private void impaired(NodeName node) {
+    StorageConstraints.Guest guest = situation.placement().storages().guests().get(sid);
+    if (guest != null && guest.without().containsKey(node)) {
+      because.add("its node " + node + " " + guest.without().get(node));
+      next.add(StorageOutageText.next(guest, sid, node));
+    }
+  }
+
+  private void ordered(NodeName node) {
+    Set<ServiceId> after = new TreeSet<>();
+    for (StartWait wait : facts.waits()) {
+      waitsFor.add(wait.sentence(facts.nowSeconds() * 1000));
+      after.addAll(wait.after());
+    }
+    for (ServiceId other : after) {
+      waitsFor.add(OrderText.progress(situation, other));
+    }
+    next.add("the LRM of " + node + " starts it when that is so, or is waited for no longer");
+  }
+
+  private String placed(Ranking ranking, NodeName node) {
+    if (ranking.chosen().filter(chosen -> !chosen.equals(node)).isPresent()) {
+      return switch (ranking.decidedBy()) {
+        case RULES -> "the rules leave only " + ranking.chosen().get();
+        case MAINTENANCE -> "the maintenance of " + ranking.chosen().get() + " is over";
+        case NOTHING, NO_FAILBACK, STAYS, SCORE -> ranking.chosen().get() + " is better placed";
+      };
+    }
+    return switch (ranking.decidedBy()) {
+      case NOTHING ->
+          "no node is eligible, so it stays on " + node + " as long as that lets it run";
+      case NO_FAILBACK -> "it stays on " + node + ": its failback is off, and it may be there";
+      case MAINTENANCE -> "it is back on " + node + " after that node's maintenance";
+      case RULES -> "it is on " + node + ": no other node is eligible";
+      case STAYS, SCORE ->
+          "it stays on "
+              + node
+              + ": that node is eligible, and a running guest is not moved without a reason";
+    };
+  }
+
+  private void recovery(Ranking ranking) {
+    ranking
+        .chosen()
+        .ifPresentOrElse(
+            chosen -> next.add("it is started on " + chosen + " " + NEXT_ROUND),
+            () -> {
+              waitsFor.add("a node that may take it: no one is eligible now");
+              next.add("every round of the master looks again, every 10 s");
+            });
+  }
+
+  private void lost(NodeName node) {
+    if (facts.lostForSeconds().containsKey(node) || !situation.online().contains(node)) {
+      fenced(node);
+    }
+  }
+
+  private void fenced(NodeName node) {
+    if (cannotFailOver) {
+      pin().ifPresent(pin -> because.add("it cannot fail over: " + pin));
+      waitsFor.add(node + " to return");
+      next.add("it is started again when " + node + " is back");
+      return;
+    }
+    Situation.Member member = situation.members().get(node);
+    boolean device = member != null && member.fenceable();
+    if (member != null) {
+      because.addAll(member.fenceWarnings());
+    }
+    LrmStatus lrm = situation.lrms().get(node);
+    if (lrm != null && !lrm.stopsByItself()) {
+      unguarded(
+          node, device, lrm.unguarded() ? "was lost while HA was disarmed" : "has no watchdog");
+      return;
+    }
+    OptionalLong promise = lrm == null ? OptionalLong.empty() : lrm.promise();
+    waitsFor.add(
+        device
+            ? "proof that " + node + " is off: its fence device is asked, else its time runs out"
+            : promise.isPresent()
+                ? "the lease of " + node + " to run out, after which it has stopped by itself"
+                : "the lock of " + node + " to run out, as it has no verified fence device");
+    if (!situation.count(situation.online()).isQuorate()) {
+      next.add("nothing is started until the cluster has quorum again: see 'pvecm status'");
+      return;
+    }
+    long most =
+        (promise.isPresent() ? Lease.deadlineMs(promise.getAsLong()) / 1_000 : LOCK_SECONDS)
+            + TAKEOVER_SECONDS;
+    Long since = facts.lostForSeconds().get(node);
+    long left = since == null ? most : Math.max(0, most - since);
+    next.add(
+        "it is started elsewhere as soon as "
+            + node
+            + " is proven off, "
+            + (left == 0 ? "which is due now" : "at the latest in about " + left + " s"));
+  }
+
+  /** No time proves anything then: nobody resets the node. */
+  private void unguarded(NodeName node, boolean device, String why) {
+    waitsFor.add(
+        device
+            ? "proof that " + node + " is off, for which its fence device is asked"
+            : node + " to return: it has no fence device that could prove it off");
+    next.add(
+        device
+            ? "it is started elsewhere as soon as "
+                + node
+                + " is proven off; it goes on there if "
+                + node
+                + " returns before"
+            : "it goes on there; if you know that "
+                + node
+                + " is off: 'quorate fence confirm "
+                + node
+                + "'");
+    because.add(node + " " + why + ": it may run on there, and nobody resets it");
+  }
+
+  private void queued(ServiceRecord record) {
+    if (!record.command().isEmpty() && situation.status().disarm() == null) {
+      next.add(
+          "the queued command '"
+              + String.join(" ", record.command())
+              + "' is carried out "
+              + NEXT_ROUND);
+    }
+  }
+
+  private static String names(List<NodeName> nodes) {
+    return String.join(", ", nodes.stream().map(NodeName::value).distinct().toList());
+  }
+}

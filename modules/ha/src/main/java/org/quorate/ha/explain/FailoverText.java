@@ -1,0 +1,86 @@
+package org.quorate.ha.explain;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.quorate.ha.placement.Ranking;
+import org.quorate.ha.placement.ReplicaPlacement;
+import org.quorate.ha.placement.ReplicatedGuest;
+import org.quorate.ha.situation.Situation;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.model.replication.ReplicaState;
+
+/**
+ * What the failure of a replicated guest's node means or would mean.
+ *
+ * @param chosen the node that it would be recovered on; empty if it has to wait
+ * @param nodes the verdicts of that recovery
+ */
+record FailoverText(
+    Situation situation,
+    ReplicatedGuest guest,
+    Optional<NodeName> chosen,
+    List<NodeText.Line> nodes) {
+
+  /** Empty for a service that replicas do not restrict, and while it changes nodes. */
+  static Optional<FailoverText> of(Situation situation, ServiceId sid, ServiceRecord record) {
+    ReplicatedGuest guest = situation.placement().replicas().guest(sid).orElse(null);
+    if (guest == null || !guest.owner().equals(record.node())) {
+      return Optional.empty();
+    }
+    Set<NodeName> there = new TreeSet<>(situation.online());
+    if (record.state() != ServiceState.RECOVERY) {
+      there.remove(record.node());
+    }
+    ServiceRecord recovering = record.changedTo(ServiceState.RECOVERY, record.uid());
+    Ranking ranking = NodeText.ranking(situation, sid, recovering, there);
+    return Optional.of(
+        new FailoverText(
+            situation, guest, ranking.chosen(), NodeText.of(situation, sid, recovering, ranking)));
+  }
+
+  /** Which replica it starts from and which newer ones are passed over, or why it waits. */
+  List<String> sentences() {
+    NodeName owner = guest.owner();
+    boolean ownerIsUp = situation.online().contains(owner);
+    String condition = ownerIsUp ? "if " + owner + " fails, " : "";
+    List<String> sentences = new ArrayList<>();
+    if (chosen.isEmpty()) {
+      sentences.add(condition + "it cannot fail over: " + whyNot());
+      sentences.addAll(guest.failoverRemedies(ownerIsUp));
+    } else if (chosen.get().equals(owner)) {
+      sentences.add("it starts from its own disks on " + owner + ", so no data is lost");
+    } else {
+      ReplicaPlacement replicas = situation.placement().replicas();
+      NodeName node = chosen.get();
+      sentences.add(
+          condition
+              + "it fails over to its replica on "
+              + node
+              + ", "
+              + ReplicatedGuest.ageText(replicas.minutes(guest.sid(), node)));
+      for (ReplicaState newer : replicas.newerThan(guest.sid(), node)) {
+        sentences.add(
+            "the newer replica on "
+                + newer.node()
+                + " is passed over: "
+                + about(Set.of(newer.node())));
+      }
+    }
+    return sentences;
+  }
+
+  private String whyNot() {
+    String reasons = about(guest.replicas().replicas().keySet());
+    return reasons.isEmpty() ? "no node has a replica of its disks" : reasons;
+  }
+
+  private String about(Set<NodeName> some) {
+    return NodeText.joined(nodes.stream().filter(line -> some.contains(line.node())).toList());
+  }
+}

@@ -1,0 +1,82 @@
+package org.quorate.ha.files;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.quorate.ha.placement.HostConstraints;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.GuestConfig;
+import org.quorate.model.config.MappingFile;
+import org.quorate.model.config.PropertyString;
+
+/** Ties a guest to the nodes for which its mapped devices and directories are defined. */
+final class MappingConstraints {
+  /** Where the mappings lie, below {@code /etc/pve}. */
+  static final String DIRECTORY = "mapping/";
+
+  /**
+   * Options that name a mapping.
+   *
+   * @param property that has its name; {@code first} is the one whose key may be left out
+   */
+  private record Kind(Pattern option, String first, String property, String file) {}
+
+  private static final List<Kind> KINDS =
+      List.of(
+          new Kind(Pattern.compile("hostpci[0-9]{1,2}"), "host", "mapping", "pci.cfg"),
+          new Kind(Pattern.compile("usb[0-9]{1,2}"), "host", "mapping", "usb.cfg"),
+          new Kind(Pattern.compile("virtiofs[0-9]{1,2}"), "dirid", "dirid", "dir.cfg"));
+
+  /** Reads a file below {@code /etc/pve}. */
+  interface Files {
+    Optional<String> read(String path) throws IOException;
+  }
+
+  private MappingConstraints() {}
+
+  /**
+   * A mapping that cannot be read, or names no node, ties nothing: the start tells what is wrong.
+   */
+  static List<HostConstraints.Tie> of(String config, Files files) throws IOException {
+    List<HostConstraints.Tie> ties = new ArrayList<>();
+    for (Map.Entry<String, String> option : GuestConfig.parse(config).settings().entrySet()) {
+      for (Kind kind : KINDS) {
+        Optional<String> name =
+            kind.option().matcher(option.getKey()).matches()
+                ? property(option.getValue(), kind.first(), kind.property())
+                : Optional.empty();
+        Set<NodeName> nodes =
+            name.isEmpty()
+                ? Set.of()
+                : nodes(files.read(DIRECTORY + kind.file()).orElse(""), name.get());
+        if (!nodes.isEmpty()) {
+          ties.add(
+              new HostConstraints.Tie(
+                  "its %s is mapping '%s'".formatted(option.getKey(), name.orElseThrow()), nodes));
+        }
+      }
+    }
+    return ties;
+  }
+
+  private static Set<NodeName> nodes(String text, String name) {
+    return Optional.ofNullable(MappingFile.parse(text).entries().get(name)).stream()
+        .flatMap(entry -> entry.maps().stream())
+        .flatMap(map -> property(map, "path", "node").flatMap(NodeName::of).stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static Optional<String> property(String text, String first, String key) {
+    try {
+      return PropertyString.parse(text, first).get(key);
+    } catch (InvalidInput unreadable) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package org.quorate.ha.files;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The storages that are away from a node, as it shows them to all: {@code {"away":{"filer":75}}}.
+ *
+ * @param seconds by the storage's name, for how long it was away when that was shown
+ */
+public record StorageOutages(Map<String, Long> seconds) {
+  /** The status value's name. */
+  public static final String KEY = "quorate-ha-storages";
+
+  public StorageOutages {
+    seconds = Map.copyOf(seconds);
+  }
+
+  /** What the nodes show; one that shows nothing, or something else, is left out. */
+  public static Map<NodeName, StorageOutages> shown(
+      Collection<NodeName> nodes, NodeLoads.Published published) {
+    Map<NodeName, StorageOutages> all = new TreeMap<>();
+    for (NodeName node : nodes) {
+      published.by(node, KEY).flatMap(StorageOutages::parse).ifPresent(away -> all.put(node, away));
+    }
+    return all;
+  }
+
+  /** Reads a node's value, which may be damaged or of another version. */
+  public static Optional<StorageOutages> parse(byte[] value) {
+    try {
+      Map<String, Long> seconds = new TreeMap<>();
+      JsonNode away = Json.parse(new String(value, StandardCharsets.UTF_8), KEY).path("away");
+      away.properties()
+          .forEach(one -> seconds.put(one.getKey(), Math.max(0, one.getValue().asLong(0))));
+      return away.isObject() ? Optional.of(new StorageOutages(seconds)) : Optional.empty();
+    } catch (InvalidInput damaged) {
+      return Optional.empty();
+    }
+  }
+
+  /** The text to show. */
+  public String text() {
+    ObjectNode json = Json.object();
+    ObjectNode away = json.putObject("away");
+    new TreeMap<>(seconds).forEach(away::put);
+    return json.toString();
+  }
+}

@@ -1,0 +1,91 @@
+package org.quorate.ha.placement;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.quorate.ha.rules.CompiledRules;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.StartReport;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/**
+ * Where guests cannot start: for good by their configuration, or for now by the nodes' reports. A
+ * guest is not sent to such a node; where it is, it may stay.
+ *
+ * @param ties of the guests that have any
+ * @param reports of the nodes that are up
+ */
+public record StartConstraints(
+    Map<ServiceId, HostConstraints> ties, Map<NodeName, StartReport> reports) {
+  /** Every guest can start everywhere. */
+  public static final StartConstraints NONE = new StartConstraints(Map.of(), Map.of());
+
+  public StartConstraints {
+    ties = Map.copyOf(ties);
+    reports = Map.copyOf(reports);
+  }
+
+  /** What the node reports to keep the guest from starting there. */
+  public Optional<String> obstacle(ServiceId sid, NodeName node) {
+    return Optional.ofNullable(report(node).obstacles().get(sid));
+  }
+
+  /** What the guest waits for, if it is to be started on that node. */
+  public Optional<String> awaited(ServiceId sid, NodeName node) {
+    return obstacle(sid, node).filter(why -> report(node).waiting().contains(sid));
+  }
+
+  /** Why the guest can run on no other node than its own. */
+  public Optional<String> pin(ServiceId sid) {
+    return Optional.ofNullable(ties.get(sid)).flatMap(HostConstraints::pin);
+  }
+
+  /** Why the guest is not sent to the node. */
+  public Optional<String> refusal(ServiceId sid, NodeName node) {
+    return Optional.ofNullable(ties.get(sid))
+        .flatMap(its -> its.barrier(node))
+        .or(() -> obstacle(sid, node));
+  }
+
+  /** Nodes that could start the guest, if it waits on that one. */
+  public Set<NodeName> readyInsteadOf(ServiceId sid, NodeName node) {
+    if (!report(node).waiting().contains(sid)) {
+      return Set.of();
+    }
+    Set<NodeName> ready = new TreeSet<>(reports.keySet());
+    ready.removeIf(other -> other.equals(node) || !report(other).ready().contains(sid));
+    return ready;
+  }
+
+  /** An empty one of a node that reports nothing. */
+  public StartReport report(NodeName node) {
+    return reports.getOrDefault(node, StartReport.EMPTY);
+  }
+
+  /**
+   * The rules, narrowed to the nodes where these services can start.
+   *
+   * @param nodes of the cluster
+   * @param services those that the rules are asked about, and where they are
+   */
+  public CompiledRules within(
+      CompiledRules rules, Set<NodeName> nodes, Map<ServiceId, ServiceRecord> services) {
+    if (ties.isEmpty()
+        && reports.values().stream().allMatch(report -> report.obstacles().isEmpty())) {
+      return rules;
+    }
+    Map<ServiceId, Set<NodeName>> places = new HashMap<>();
+    services.forEach(
+        (sid, record) -> {
+          Set<NodeName> its = new HashSet<>(nodes);
+          if (its.removeIf(node -> !node.equals(record.node()) && refusal(sid, node).isPresent())) {
+            places.put(sid, its);
+          }
+        });
+    return places.isEmpty() ? rules : rules.within(places);
+  }
+}

@@ -1,0 +1,36 @@
+package org.quorate.ha.situation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.quorate.ha.placement.HostConstraints;
+
+/** The one rule for which disks and devices tie a guest to nodes. */
+public final class GuestConstraints {
+  private GuestConstraints() {}
+
+  /**
+   * Reads them off a guest.
+   *
+   * @param replicated it has a replication job, whose replicas decide about its local disks
+   */
+  public static HostConstraints of(
+      Situation.Guest guest, Map<String, Situation.Storage> storages, boolean replicated) {
+    List<HostConstraints.Tie> ties = new ArrayList<>();
+    for (Situation.Disk disk : guest.disks()) {
+      Situation.Storage storage = storages.get(disk.storage());
+      String what = "its disk %s is on '%s'".formatted(disk.key(), disk.storage());
+      boolean local = !replicated && !disk.everywhere() && (storage == null || !storage.shared());
+      if (local) {
+        ties.add(new HostConstraints.Tie(what, Set.of()));
+      } else if (storage != null && !storage.nodes().isEmpty()) {
+        ties.add(new HostConstraints.Tie(what, storage.nodes()));
+      }
+    }
+    guest
+        .devices()
+        .forEach(key -> ties.add(new HostConstraints.Tie("it uses device " + key, Set.of())));
+    return new HostConstraints(guest.home(), ties);
+  }
+}

@@ -1,0 +1,122 @@
+package org.quorate.ha.takeover;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** What has to be so before a node's HA changes hands; each obstacle is a sentence with its end. */
+public final class Preconditions {
+  /** Those whose files and commands are known here. */
+  private static final List<String> VERSIONS = List.of("8", "9");
+
+  /** With 'token: 1000' up to ten hosts stay below it. */
+  private static final long TOKEN_QUICK_MS = 2_000;
+
+  /** After how many of its token timeouts Corosync has a new membership. */
+  private static final double TOKENS_TO_NOTICE = 2.2;
+
+  private Preconditions() {}
+
+  /** Why Quorate's manager cannot take the node over now; empty = it can. */
+  public static List<String> againstTakeover(HostFacts seen) {
+    List<String> against = new ArrayList<>();
+    Optional<String> major = seen.version().map(version -> version.replaceFirst("\\..*", ""));
+    if (major.isEmpty()) {
+      against.add("'pveversion' does not tell a version: is this a host with Proxmox VE?");
+    } else if (!VERSIONS.contains(major.get())) {
+      against.add(
+          "this host has Proxmox VE %s, and %s are known here: upgrade it first"
+              .formatted(seen.version().orElseThrow(), String.join(" and ", VERSIONS)));
+    }
+    if (!seen.watchdog()) {
+      against.add(
+          "the watchdog's multiplexer does not listen: 'systemctl start watchdog-mux', or see why"
+              + " it ended");
+    }
+    against.addAll(againstAnyChange(seen));
+    return against;
+  }
+
+  /** Why the node's HA cannot change hands now, whoever gets it. */
+  public static List<String> againstAnyChange(HostFacts seen) {
+    if (!seen.quorate()) {
+      return List.of("this node has no quorum: 'pvecm status' shows who is missing");
+    }
+    List<String> against = new ArrayList<>();
+    if (seen.status().disarm() != null) {
+      against.add(
+          "HA is disarmed, and nobody would take note of the change:"
+              + " 'ha-manager crm-command arm-ha' first");
+    }
+    new TreeMap<>(seen.status().services())
+        .forEach(
+            (sid, record) ->
+                underWay(seen.self(), record)
+                    .ifPresent(
+                        what -> against.add(sid + " " + what + ": wait until that is done")));
+    for (Map.Entry<ServiceId, String> lock : new TreeMap<>(seen.locks()).entrySet()) {
+      if (seen.status().services().containsKey(lock.getKey())) {
+        against.add(
+            "%s is locked (%s): wait for its task, or 'qm unlock %s' if there is none"
+                .formatted(lock.getKey(), lock.getValue(), lock.getKey().name()));
+      }
+    }
+    return against;
+  }
+
+  private static Optional<String> underWay(NodeName self, ServiceRecord record) {
+    boolean here = record.node().equals(self) || self.equals(record.target());
+    return here ? what(record.state()) : Optional.empty();
+  }
+
+  private static Optional<String> what(ServiceState state) {
+    return switch (state) {
+      case MIGRATE, RELOCATE, REQUEST_START_BALANCE -> Optional.of("is on its way between nodes");
+      case REQUEST_STOP -> Optional.of("is being stopped");
+      case FENCE, RECOVERY -> Optional.of("is being recovered");
+      case REQUEST_START, STARTED, STOPPED, FREEZE, ERROR -> Optional.empty();
+    };
+  }
+
+  /** What an administrator should know, though nothing is against the takeover. */
+  public static List<String> notes(HostFacts seen) {
+    List<String> notes = new ArrayList<>();
+    if (!seen.switchable().contains(seen.self())) {
+      notes.add(
+          seen.self()
+              + " has no fence device in /etc/pve/ha/fence.cfg: when it is lost, its guests wait"
+              + " for two minutes as before");
+    }
+    if (seen.tokenMs() > TOKEN_QUICK_MS) {
+      notes.add(
+          String.format(
+              Locale.ROOT,
+              "Corosync takes %.0f s to notice that a host is lost; 'token: 1000' in the section"
+                  + " 'totem' of /etc/pve/corosync.conf makes it less than 3 s. Change it while no"
+                  + " host is taken over ('quorate ha giveback'), since its links break for a"
+                  + " moment",
+              TOKENS_TO_NOTICE * seen.tokenMs() / 1_000));
+    }
+    List<NodeName> others =
+        seen.foreign().stream().filter(node -> !node.equals(seen.self())).toList();
+    if (!others.isEmpty()) {
+      notes.add(
+          "Proxmox VE's HA manager still looks after "
+              + String.join(", ", others.stream().map(NodeName::value).toList())
+              + ": take these over next, one after the other");
+    }
+    if (seen.loneReturn() && !others.isEmpty()) {
+      notes.add(
+          "until then one of them that comes back and sees the QDevice alone may start guests that"
+              + " still run elsewhere: switch it on only when the others are there");
+    }
+    return notes;
+  }
+}

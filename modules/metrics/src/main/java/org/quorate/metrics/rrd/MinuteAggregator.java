@@ -1,0 +1,104 @@
+package org.quorate.metrics.rrd;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Gathers the samples of one object into rows of a minute. Samples come every few seconds and, when
+ * something changes, in bursts, so each counts for the time since the one before.
+ */
+public final class MinuteAggregator {
+  /** After so long without a sample nothing is known of the time between. */
+  private static final long SILENCE_MS = 120_000;
+
+  /** What a sample counts for when there is none before it, and at most. */
+  private static final long FIRST_MS = 1000;
+
+  private static final long LONGEST_MS = 10_000;
+
+  /** What happened within less is no peak: a single packet would be one. */
+  private static final long PEAK_MS = 1000;
+
+  private final List<String> figures;
+
+  /** The counters of the sample before; NaN when unknown. */
+  private final double[] counted;
+
+  /** When the sample before was taken, in milliseconds since 1970. */
+  private long sampled = Long.MIN_VALUE / 2;
+
+  /** The minute that is gathered: its start in seconds, and what is known of it. */
+  private long start;
+
+  private final double[] sums;
+  private final double[] weights;
+  private final float[] peaks;
+
+  public MinuteAggregator(MetricKind kind) {
+    figures = kind.figures();
+    counted = new double[figures.size()];
+    sums = new double[figures.size()];
+    weights = new double[figures.size()];
+    peaks = new float[figures.size()];
+    Arrays.fill(counted, Double.NaN);
+    begin(0);
+  }
+
+  private void begin(long minute) {
+    start = minute;
+    Arrays.fill(sums, 0);
+    Arrays.fill(weights, 0);
+    Arrays.fill(peaks, Float.NaN);
+  }
+
+  /**
+   * Takes a sample.
+   *
+   * @param now in milliseconds since 1970; it may step back
+   * @param sample figures by name; what is not a number is unknown
+   * @return the minute before, when this sample begins another
+   */
+  public Optional<Row> add(long now, Map<String, ?> sample) {
+    long minute = Archive.MINUTES.start(Math.floorDiv(now, 1000L));
+    Optional<Row> complete = minute == start ? Optional.empty() : row();
+    if (minute != start) {
+      begin(minute);
+    }
+    long elapsed = now - sampled;
+    boolean goesOn = elapsed > 0 && elapsed <= SILENCE_MS;
+    for (int i = 0; i < figures.size(); i++) {
+      double told = sample.get(figures.get(i)) instanceof Number n ? n.doubleValue() : Double.NaN;
+      double value = told;
+      if (MetricKind.isCounter(figures.get(i))) {
+        // One that is lower than before was started anew.
+        value = goesOn && told >= counted[i] ? (told - counted[i]) * 1000 / elapsed : Double.NaN;
+        counted[i] = told;
+      }
+      if (Float.isFinite((float) value)) {
+        double weight = goesOn ? Math.min(elapsed, LONGEST_MS) : FIRST_MS;
+        sums[i] += value * weight;
+        weights[i] += weight;
+        if (!goesOn || elapsed >= PEAK_MS || Float.isNaN(peaks[i])) {
+          peaks[i] = Float.isNaN(peaks[i]) ? (float) value : Math.max(peaks[i], (float) value);
+        }
+      }
+    }
+    sampled = now;
+    return complete;
+  }
+
+  /** What is known of the minute so far; empty when nothing is. */
+  public Optional<Row> row() {
+    float[] means = new float[figures.size()];
+    float[] highest = new float[figures.size()];
+    boolean known = false;
+    for (int i = 0; i < means.length; i++) {
+      means[i] = weights[i] == 0 ? Float.NaN : (float) (sums[i] / weights[i]);
+      highest[i] = Math.max(peaks[i], means[i]);
+      known |= weights[i] > 0;
+    }
+    return known ? Optional.of(new Row(start, means, highest)) : Optional.empty();
+  }
+}

@@ -1,0 +1,58 @@
+package org.quorate.storage.block;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.quorate.model.NodeName;
+import org.quorate.storage.StorageDefinition;
+
+/**
+ * The storages that use one volume group. They share its metadata and its free extents, so {@code
+ * shared} and {@code saferemove} on one of them apply to all.
+ *
+ * @param node this node
+ * @param storages the one that is being used comes first
+ */
+public record VolumeGroupUsers(NodeName node, List<StorageDefinition> storages) {
+  public VolumeGroupUsers {
+    storages = List.copyOf(storages);
+  }
+
+  /**
+   * A storage and those on the same volume group; a storage that is not LVM stands alone.
+   *
+   * @param all of storage.cfg
+   */
+  public static VolumeGroupUsers of(
+      StorageDefinition own, List<StorageDefinition> all, NodeName node) {
+    Stream<StorageDefinition> others =
+        all.stream()
+            .filter(other -> !other.id().equals(own.id()))
+            .filter(other -> group(own).isPresent() && group(own).equals(group(other)))
+            // Groups on different nodes' own disks may have the same name.
+            .filter(other -> (own.shared() && other.shared()) || isOn(other, node));
+    return new VolumeGroupUsers(node, Stream.concat(Stream.of(own), others).toList());
+  }
+
+  private static Optional<String> group(StorageDefinition storage) {
+    return storage.type().startsWith("lvm") ? storage.option("vgname") : Optional.empty();
+  }
+
+  private static boolean isOn(StorageDefinition storage, NodeName node) {
+    return storage.nodes().isEmpty() || storage.nodes().contains(node);
+  }
+
+  StorageDefinition own() {
+    return storages.getFirst();
+  }
+
+  /** Whether other nodes use it too. */
+  public boolean shared() {
+    return storages.stream().anyMatch(StorageDefinition::shared);
+  }
+
+  /** The first storage that has {@code saferemove} set, if any. */
+  Optional<StorageDefinition> wiping() {
+    return storages.stream().filter(one -> one.flag("saferemove", false)).findFirst();
+  }
+}

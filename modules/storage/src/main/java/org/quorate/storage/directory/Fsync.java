@@ -1,0 +1,29 @@
+package org.quorate.storage.directory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.process.Uninterruptible;
+
+/** Makes a file's content, or a directory's entries, survive a power loss. */
+final class Fsync {
+  private Fsync() {}
+
+  static void sync(Path path) throws IOException {
+    try {
+      Uninterruptible.run(() -> DurableFile.sync(path));
+    } catch (IOException failed) {
+      // EINVAL: the file system has no fsync for directories (fsync(2)).
+      if (!Files.isDirectory(path)
+          || !String.valueOf(failed.getMessage()).contains("Invalid argument")) {
+        throw new IOException("cannot flush '" + path + "': " + failed.getMessage(), failed);
+      }
+    }
+  }
+
+  /** The name of a file that was created or renamed. */
+  static void syncName(Path file) throws IOException {
+    sync(file.resolveSibling(""));
+  }
+}

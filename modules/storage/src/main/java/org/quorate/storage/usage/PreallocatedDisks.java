@@ -1,0 +1,63 @@
+package org.quorate.storage.usage;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.quorate.model.UserId;
+import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
+import org.quorate.storage.VolumeId;
+
+/**
+ * Who allocated a disk before its guest was created, as Packer does. A pool's user may take a VMID
+ * with such disks of his own, but not one whose disks an earlier guest left.
+ */
+public record PreallocatedDisks(Tree tree, FileLock lock) {
+  /** Lines of {@code VMID VOLUME USER}, oldest first. */
+  private static final String FILE = "priv/quorate-early-disks.cfg";
+
+  /** A client creates the guest right after its disks, so older lines are of no use. */
+  private static final int MAX_LINES = 1000;
+
+  /** Records a disk that the user has just allocated. */
+  public void add(VmId vmid, VolumeId disk, UserId user) {
+    edit(
+        lines -> {
+          List<String> all = new ArrayList<>(lines);
+          all.add(line(vmid, disk, user));
+          return all.subList(Math.max(0, all.size() - MAX_LINES), all.size());
+        });
+  }
+
+  /** Whether the user, or one of the user's tokens, allocated the disk. */
+  public boolean isOwn(VmId vmid, VolumeId disk, UserId user) throws IOException {
+    return lines().contains(line(vmid, disk, user));
+  }
+
+  /** Drops the records of a VMID whose guest now exists, or no longer does. */
+  public void forget(VmId vmid) throws IOException {
+    String prefix = vmid + " ";
+    if (lines().stream().anyMatch(line -> line.startsWith(prefix))) {
+      edit(lines -> lines.stream().filter(line -> !line.startsWith(prefix)).toList());
+    }
+  }
+
+  private static String line(VmId vmid, VolumeId disk, UserId user) {
+    return vmid + " " + disk + " " + user.owner();
+  }
+
+  private List<String> lines() throws IOException {
+    return tree.read(FILE).orElse("").lines().toList();
+  }
+
+  private void edit(UnaryOperator<List<String>> change) {
+    lock.edit(
+        FILE,
+        () -> {
+          tree.directories("priv");
+          tree.write(FILE, String.join("\n", change.apply(lines())));
+        });
+  }
+}
