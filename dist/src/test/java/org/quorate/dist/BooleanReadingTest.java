@@ -35,7 +35,7 @@ class BooleanReadingTest {
           Map.entry("model/config/Flag.java", "case "), // the one place
           Map.entry("ha/lrm/Jobs.java", "timeout"), // a number
           Map.entry("guest/config/Memory.java", "shares"), // a number
-          Map.entry("api/backup/", "case \"0\" -> \"\""), // a choice of compression
+          Map.entry("guest/backup/job/", "case \"0\" -> \"\""), // a choice of compression
           Map.entry("ha/files/Json.java", "asString"), // Perl's truth in Proxmox VE's JSON
           Map.entry("storage/block/Rbd", "\"protected\""), // output of rbd
           Map.entry("storage/block/LvmActivation.java", "row["), // output of dmsetup

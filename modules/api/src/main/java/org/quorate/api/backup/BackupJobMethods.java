@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -19,6 +17,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.backup.job.BackupJobEditor;
+import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
@@ -36,10 +36,12 @@ public final class BackupJobMethods implements MethodSet {
       Set.of("all", "enabled", "protected", "quiet", "remove", "repeat-missed", "stdexcludes");
 
   private final SectionFile file;
+  private final BackupJobEditor editor;
   private final InstantSource clock;
 
   public BackupJobMethods(SectionFile file, InstantSource clock) {
     this.file = file;
+    this.editor = new BackupJobEditor(file);
     this.clock = clock;
   }
 
@@ -90,11 +92,11 @@ public final class BackupJobMethods implements MethodSet {
   }
 
   private Object list() throws IOException {
-    return JobList.read(file).all().stream().map(this::row).toList();
+    return BackupJobList.read(file).all().stream().map(this::row).toList();
   }
 
   private Section job(Call call) throws IOException {
-    return JobList.read(file).job(call.path("id"));
+    return BackupJobList.read(file).job(call.path("id"));
   }
 
   private static Object typed(String key, String value) {
@@ -126,68 +128,27 @@ public final class BackupJobMethods implements MethodSet {
   }
 
   private @Nullable Object create(Call call) {
-    String id =
-        call.optional("id")
-            .orElseGet(() -> "backup-" + UUID.randomUUID().toString().substring(0, 13));
-    if (call.optional("schedule").isEmpty() && call.optional("starttime").isEmpty()) {
-      throw ApiException.parameter("schedule", "A job needs one, as 'mon..fri 02:00'.");
-    }
-    Section job = changed(Section.of(BackupJobs.TYPE, id), call);
-    file.edit(
-        Optional.empty(),
-        config -> {
-          if (config.section(id).isPresent()) {
-            throw ApiException.failed("Job '" + id + "' already exists");
-          }
-          return config.with(job);
-        });
+    editor.create(call.optional("id"), jobOptions(call));
     return null;
   }
 
-  private static Section changed(Section before, Call call) {
-    Section job = before;
-    for (Map.Entry<String, String> given : call.all().entrySet()) {
-      String key = given.getKey();
-      if (key.equals("id") || key.equals("delete")) {
-        continue;
-      }
-      String value =
-          List.of("vmid", "exclude").contains(key)
-              ? String.join(",", call.list(key))
-              : given.getValue().replace("\n", "\\n");
-      job = value.isEmpty() ? job.without(key) : job.with(key, value);
-    }
-    for (String key : call.list("delete")) {
-      job = job.without(key);
-    }
-    if (before.line() > 0 && Flag.isOff(call.optional("enabled").orElse(""))) {
-      return job; // an existing job can be disabled whatever is wrong with it
-    }
-    if (job.get("schedule").isPresent()) {
-      var readable = CalendarEvent.parse(job.get("schedule").get());
-    }
-    var readable = BackupWish.of(job.properties());
-    return job;
-  }
-
   private @Nullable Object change(Call call) throws IOException {
-    String id = JobList.read(file).editable(call.path("id")).id();
-    file.edit(
-        Optional.empty(),
-        config ->
-            config.with(
-                changed(
-                    config
-                        .section(id)
-                        .orElseThrow(() -> ApiException.failed("No such job '" + id + "'")),
-                    call)));
+    editor.update(call.path("id"), jobOptions(call), call.list("delete"));
     return null;
   }
 
   private @Nullable Object delete(Call call) throws IOException {
-    String id = JobList.read(file).editable(call.path("id")).id();
-    file.edit(Optional.empty(), config -> config.without(id));
+    editor.delete(call.path("id"));
     return null;
+  }
+
+  private static Map<String, String> jobOptions(Call call) {
+    Map<String, String> options = new LinkedHashMap<>(call.all());
+    options.keySet().removeAll(Set.of("id", "delete"));
+    for (String list : List.of("vmid", "exclude")) {
+      options.computeIfPresent(list, (key, value) -> String.join(",", call.list(key)));
+    }
+    return options;
   }
 
   private Object analyze(Call call) {

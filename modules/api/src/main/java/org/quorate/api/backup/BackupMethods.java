@@ -15,6 +15,8 @@ import org.quorate.api.Verb;
 import org.quorate.api.disclosure.GuestView;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
+import org.quorate.guest.backup.job.BackupRequest;
+import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -27,11 +29,11 @@ import org.quorate.storage.node.Storages;
 public final class BackupMethods implements MethodSet {
   private static final String VZDUMP = "/nodes/{node}/vzdump";
 
-  private final BackupRun backups;
+  private final BackupRunner backups;
   private final Storages storages;
   private final NodeName node;
 
-  public BackupMethods(BackupRun backups, Storages storages, NodeName node) {
+  public BackupMethods(BackupRunner backups, Storages storages, NodeName node) {
     this.backups = backups;
     this.storages = storages;
     this.node = node;
@@ -69,19 +71,19 @@ public final class BackupMethods implements MethodSet {
   }
 
   private Object save(Call call) throws IOException {
-    BackupWish wish = BackupWish.of(call.all(), backups.defaults());
+    BackupRequest request = BackupRequest.of(call.all(), backups.defaults());
 
-    var usable = backups.target(wish);
+    var usable = backups.target(request);
     List<VmId> chosen = new ArrayList<>();
     if (call.optional("node").map(node.value()::equals).orElse(true)) {
-      for (VmId vmid : backups.here(wish)) {
+      for (VmId vmid : backups.here(request)) {
 
         if (call.may("/vms/" + vmid, "VM.Backup")) {
           chosen.add(vmid);
         }
       }
     }
-    List<VmId> elsewhere = new ArrayList<>(wish.guests());
+    List<VmId> elsewhere = new ArrayList<>(request.guests());
     elsewhere.removeAll(chosen);
     if (chosen.isEmpty() && !elsewhere.isEmpty()) {
       throw ApiException.failed(
@@ -90,12 +92,12 @@ public final class BackupMethods implements MethodSet {
     return call.tasks()
         .start(
             "vzdump",
-            wish.guests().size() == 1 ? wish.guests().getFirst().toString() : "",
+            request.guests().size() == 1 ? request.guests().getFirst().toString() : "",
             call.user(),
             log -> {
               elsewhere.forEach(vmid -> log.line("INFO: VM " + vmid + " is not on this node"));
               backups.run(
-                  wish,
+                  request,
                   chosen,
                   file ->
                       VolumeRights.may(
@@ -121,8 +123,8 @@ public final class BackupMethods implements MethodSet {
         row.put(key, configured.get(key));
       }
     }
-    BackupWish wish = BackupWish.of(Map.of("all", "1"), backups.defaults());
-    row.put("remove", wish.prune() ? 1 : 0);
+    BackupRequest request = BackupRequest.of(Map.of("all", "1"), backups.defaults());
+    row.put("remove", request.prune() ? 1 : 0);
     if (configured.containsKey("bwlimit") && call.may("/nodes/" + node, "Sys.Audit")) {
       row.put("bwlimit", Long.valueOf(configured.get("bwlimit")));
     }

@@ -2,6 +2,7 @@ package org.quorate.api.backup;
 
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
+import org.quorate.guest.backup.job.IgnoredOption;
 
 /** What vzdump and its jobs understand. */
 final class BackupOptions {

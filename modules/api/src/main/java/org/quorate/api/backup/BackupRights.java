@@ -6,9 +6,11 @@ import java.util.Optional;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights;
+import org.quorate.guest.backup.job.BackupRequest;
+import org.quorate.guest.backup.job.BackupRunner;
 
 /** The permission rules of vzdump. */
-record BackupRights(BackupRun backups) {
+record BackupRights(BackupRunner backups) {
   static final Permission HOST_PATHS = Permission.rootOnly().ifGiven("dumpdir", "script", "tmpdir");
 
   Permission run() {
@@ -30,18 +32,18 @@ record BackupRights(BackupRun backups) {
               String storage =
                   given.isPresent()
                       ? given.get()
-                      : BackupWish.of(Map.of("all", "1"), backups.defaults()).storage().value();
+                      : BackupRequest.of(Map.of("all", "1"), backups.defaults()).storage().value();
               call.require("/storage/" + storage, "Datastore.Audit", VolumeRights.SPACE);
             })
         .and(Permission.partial("`bwlimit` with Sys.Audit on /nodes/{node}"));
   }
 
   private void requireRun(Call call) throws IOException {
-    BackupWish wish = BackupWish.of(call.all(), backups.defaults());
-    VolumeRights.requireSpace(call, wish.storage());
-    wish.guests().forEach(vmid -> call.require("/vms/" + vmid, "VM.Backup"));
-    if (BackupWish.RETENTION.stream().anyMatch(call.all()::containsKey)) {
-      call.require("/storage/" + wish.storage(), VolumeRights.ALLOCATE);
+    BackupRequest request = BackupRequest.of(call.all(), backups.defaults());
+    VolumeRights.requireSpace(call, request.storage());
+    request.guests().forEach(vmid -> call.require("/vms/" + vmid, "VM.Backup"));
+    if (BackupRequest.RETENTION.stream().anyMatch(call.all()::containsKey)) {
+      call.require("/storage/" + request.storage(), VolumeRights.ALLOCATE);
     }
   }
 }

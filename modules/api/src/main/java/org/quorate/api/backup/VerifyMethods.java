@@ -14,6 +14,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.guest.backup.BackupVerification;
+import org.quorate.guest.backup.job.VzdumpProgress;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.VolumeId;

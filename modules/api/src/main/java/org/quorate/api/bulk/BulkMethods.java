@@ -13,6 +13,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.bulk.action.BulkActions;
+import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -27,9 +29,9 @@ public final class BulkMethods implements MethodSet {
   static final Type TIMEOUT = Type.integer(0, 7200);
   static final Type WORKERS = Type.integer(1, 64);
 
-  private final NodeGuests guests;
+  private final BulkActions guests;
 
-  public BulkMethods(NodeGuests guests) {
+  public BulkMethods(BulkActions guests) {
     this.guests = guests;
   }
 
@@ -82,7 +84,7 @@ public final class BulkMethods implements MethodSet {
                     Type.BOOLEAN,
                     "Copy disks on local storages of running VMs too"),
             rights.migrate(),
-            this::moveAll));
+            this::migrateAll));
   }
 
   private static Parameters.Builder chosen() {
@@ -105,14 +107,14 @@ public final class BulkMethods implements MethodSet {
   }
 
   private Object startAll(Call call) {
-    Selection selection = selection(call, call.flag("force", false));
+    GuestSelection selection = selection(call, call.flag("force", false));
 
     guests.requireQuorum();
     return task(call, "startall", log -> guests.startAll(selection, log));
   }
 
   private Object stopAll(Call call) {
-    Selection selection = selection(call, false);
+    GuestSelection selection = selection(call, false);
 
     int seconds = call.integer("timeout", SHUTDOWN_SECONDS);
     boolean force = call.flag("force-stop", true);
@@ -120,7 +122,7 @@ public final class BulkMethods implements MethodSet {
   }
 
   private Object suspendAll(Call call) {
-    Selection selection = selection(call, false);
+    GuestSelection selection = selection(call, false);
 
     boolean toDisk = call.flag("to-disk", true);
     Optional<StorageId> storage = call.optional("statestorage").map(StorageId::new);
@@ -128,18 +130,18 @@ public final class BulkMethods implements MethodSet {
     return task(call, "suspendall", log -> guests.suspendAll(selection, toDisk, storage, log));
   }
 
-  private Object moveAll(Call call) {
-    Selection chosen = selection(call, true);
+  private Object migrateAll(Call call) {
+    GuestSelection chosen = selection(call, true);
 
     int workers = call.integer("maxworkers", chosen.workers());
-    Selection selection = new Selection(chosen.named(), true, workers);
+    GuestSelection selection = new GuestSelection(chosen.named(), true, workers);
     Optional<NodeName> target = call.optional("target").map(NodeName::new);
     if (target.filter(call.node()::equals).isPresent()) {
       throw ApiException.parameter("target", "The VMs are on this node already.");
     }
     guests.requireQuorum();
     boolean copies = call.flag("with-local-disks", false);
-    return task(call, "migrateall", log -> guests.moveAll(selection, target, copies, log));
+    return task(call, "migrateall", log -> guests.migrateAll(selection, target, copies, log));
   }
 
   private static Object task(Call call, String type, TaskBody body) {
@@ -147,7 +149,7 @@ public final class BulkMethods implements MethodSet {
   }
 
   /** The guests that a call names, or all; its {@code max-workers} with it. */
-  static Selection selection(Call call, boolean anyway) {
+  static GuestSelection selection(Call call, boolean anyway) {
     SortedSet<VmId> named = new TreeSet<>();
     try {
       call.list("vms").forEach(text -> named.add(VmId.parse(text)));
@@ -157,6 +159,6 @@ public final class BulkMethods implements MethodSet {
     if (named.isEmpty() && call.optional("vms").isPresent()) {
       throw ApiException.parameter("vms", "No guest is named: leave the option out for all.");
     }
-    return new Selection(named, anyway, call.integer("max-workers", 0));
+    return new GuestSelection(named, anyway, call.integer("max-workers", 0));
   }
 }

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.qemu.GuestRights;
+import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
@@ -56,7 +57,7 @@ record BulkRights(Candidates all) {
         "to disk: Datastore.AllocateSpace on each state storage",
         call -> {
           if (call.flag("to-disk", true)) {
-            Selection selection = BulkMethods.selection(call, false);
+            GuestSelection selection = BulkMethods.selection(call, false);
             SortedSet<VmId> affected = new TreeSet<>(guests.runningHere());
             affected.retainAll(guests.local());
             for (VmId vmid : affected) {

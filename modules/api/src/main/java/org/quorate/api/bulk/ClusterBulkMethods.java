@@ -26,6 +26,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -137,7 +138,7 @@ public final class ClusterBulkMethods implements MethodSet {
    */
   private Object task(Call call, String name, String action, Map<String, String> parameters)
       throws IOException {
-    Selection selection = BulkMethods.selection(call, true);
+    GuestSelection selection = BulkMethods.selection(call, true);
 
     SortedMap<VmId, NodeName> everywhere = places.get();
     Optional<VmId> unknown =
@@ -174,7 +175,7 @@ public final class ClusterBulkMethods implements MethodSet {
         (node, wish) ->
             works.add(
                 () -> {
-                  new NodeWork(nodes, caller, node, log).run(action, wish);
+                  new RemoteTask(nodes, caller, node, log).run(action, wish);
                   return true;
                 }));
     try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {

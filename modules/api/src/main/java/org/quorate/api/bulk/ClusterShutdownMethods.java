@@ -19,14 +19,16 @@ import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.guest.bulk.action.BulkActions;
+import org.quorate.guest.bulk.action.GuestSelection;
+import org.quorate.guest.bulk.shutdown.ClusterShutdown;
+import org.quorate.guest.bulk.shutdown.ShutdownOrder;
+import org.quorate.guest.bulk.shutdown.StartDependency;
 import org.quorate.guest.config.Startup;
 import org.quorate.ha.files.ClusterShutdownMark;
-import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.order.OrderFile;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
-import org.quorate.model.config.GuestConfig;
 import org.quorate.model.tree.Tree;
 
 /** The shutdown of the whole cluster, and each node's part in it. */
@@ -36,7 +38,7 @@ public final class ClusterShutdownMethods implements MethodSet {
 
   private static final String POWER = "Sys.PowerMgmt";
 
-  private final NodeGuests guests;
+  private final BulkActions guests;
   private final ClusterShutdownMark mark;
   private final Supplier<ClusterInfo> cluster;
   private final Tree tree;
@@ -46,7 +48,7 @@ public final class ClusterShutdownMethods implements MethodSet {
    * @param nodes asks the node that a request names, this one too
    */
   public ClusterShutdownMethods(
-      NodeGuests guests,
+      BulkActions guests,
       ClusterShutdownMark mark,
       Supplier<ClusterInfo> cluster,
       Tree tree,
@@ -121,12 +123,15 @@ public final class ClusterShutdownMethods implements MethodSet {
             "clustershutdown",
             "",
             call.user(),
-            log -> new ClusterShutdown(inventory, nodes, call.onward(), log).run(call.all()))
+            log ->
+                new ClusterShutdown(
+                        inventory, new RemoteShutdown(nodes, call.onward(), call.all()), log)
+                    .run())
         .toString();
   }
 
   private Object shutDownGuests(Call call) throws IOException {
-    Selection selection = BulkMethods.selection(call, false);
+    GuestSelection selection = BulkMethods.selection(call, false);
     int seconds = call.integer("timeout", BulkMethods.SHUTDOWN_SECONDS);
     mark.set();
     return call.tasks()
@@ -141,20 +146,14 @@ public final class ClusterShutdownMethods implements MethodSet {
     online.put(info.node(), true);
     SortedMap<VmId, NodeName> homes = guests.guests().everywhere();
     Map<VmId, Startup> startups = new HashMap<>();
-    homes.forEach((vmid, node) -> startups.put(vmid, startup(vmid, node)));
+    homes.forEach((vmid, node) -> startups.put(vmid, ShutdownOrder.startup(tree, node, vmid)));
     OrderFile order = OrderFile.parse(tree.read(OrderFile.PATH).orElse(""));
-    return new ClusterShutdown.Inventory(info.node(), online, homes, startups, order.rules());
+    return new ClusterShutdown.Inventory(info.node(), online, homes, startups, dependencies(order));
   }
 
-  /** The guest's own node warns of an option that cannot be read. */
-  private Startup startup(VmId vmid, NodeName node) {
-    try {
-      return tree.read(HaFiles.guestPath(NodeGuests.service(vmid), node))
-          .flatMap(text -> GuestConfig.parse(text).get("startup"))
-          .map(Startup::parse)
-          .orElse(Startup.UNSAID);
-    } catch (IOException | InvalidInput unreadable) {
-      return Startup.UNSAID;
-    }
+  static List<StartDependency> dependencies(OrderFile order) {
+    return order.rules().stream()
+        .map(rule -> new StartDependency(rule.resources(), rule.after()))
+        .toList();
   }
 }

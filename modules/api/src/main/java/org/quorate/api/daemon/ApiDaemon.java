@@ -28,20 +28,16 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Request;
 import org.quorate.api.access.AccessApi;
-import org.quorate.api.backup.BackupDefaults;
+import org.quorate.api.backup.BackupInfoMethods;
 import org.quorate.api.backup.BackupJobMethods;
-import org.quorate.api.backup.BackupJobs;
 import org.quorate.api.backup.BackupMethods;
-import org.quorate.api.backup.BackupRun;
-import org.quorate.api.backup.UncoveredMethods;
 import org.quorate.api.backup.VerifyMethods;
 import org.quorate.api.bulk.BatchMethods;
-import org.quorate.api.bulk.BootStart;
 import org.quorate.api.bulk.BulkMethods;
 import org.quorate.api.bulk.ClusterBulkMethods;
 import org.quorate.api.bulk.ClusterShutdownMethods;
 import org.quorate.api.bulk.HaAbsence;
-import org.quorate.api.bulk.NodeGuests;
+import org.quorate.api.bulk.HaBulkControl;
 import org.quorate.api.ceph.CephMethods;
 import org.quorate.api.cluster.AuthorityMethods;
 import org.quorate.api.cluster.CertificateMethods;
@@ -90,9 +86,7 @@ import org.quorate.api.options.WakeMethods;
 import org.quorate.api.overview.ChangeMethods;
 import org.quorate.api.overview.ClusterMethods;
 import org.quorate.api.overview.ConfigNotices;
-import org.quorate.api.overview.GuestConfigs;
-import org.quorate.api.overview.Publisher;
-import org.quorate.api.overview.Resources;
+import org.quorate.api.overview.ResourceVisibility;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeCertificates;
 import org.quorate.api.pki.TicketKeyFiles;
@@ -104,10 +98,8 @@ import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.MigrationObstacles;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.qemu.QuorumNow;
-import org.quorate.api.replication.GuestReplicator;
 import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
-import org.quorate.api.replication.ReplicationJobs;
 import org.quorate.api.replication.ReplicationMethods;
 import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.rest.RestServer;
@@ -120,6 +112,10 @@ import org.quorate.ceph.CephFile;
 import org.quorate.ceph.CephNode;
 import org.quorate.ceph.DaemonSafetyCheck;
 import org.quorate.ceph.MonitorStandbyService;
+import org.quorate.cluster.status.ChangeCounter;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.cluster.status.StatusPublisher;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsView;
@@ -127,6 +123,14 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.Watch;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.backup.job.BackupDefaults;
+import org.quorate.guest.backup.job.BackupJobs;
+import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.bulk.action.BootStart;
+import org.quorate.guest.bulk.action.BulkActions;
+import org.quorate.guest.replication.job.GuestReplicator;
+import org.quorate.guest.replication.job.ReplicationConfig;
+import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.watchdog.Protection;
@@ -149,6 +153,7 @@ import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.tasks.TaskList;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.VolumeOwners;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -179,7 +184,7 @@ public final class ApiDaemon implements AutoCloseable {
   private final Dispatcher dispatcher;
   private final LocalServer local;
   private final Watch watch;
-  private final Publisher publisher;
+  private final StatusPublisher publisher;
   private final MetricStore history;
   private final ConfigurationRenewal renewal;
   private final WitnessUpkeep witness;
@@ -195,7 +200,7 @@ public final class ApiDaemon implements AutoCloseable {
     ClusterFsClient clusterFs =
         new ClusterFsClient(settings.clusterFsSocket(), ClusterFsClient.LIMIT);
     ClusterFsView cluster = new ClusterFsView(clusterFs);
-    AtomicReference<@Nullable Publisher> publishing = new AtomicReference<>();
+    AtomicReference<@Nullable StatusPublisher> publishing = new AtomicReference<>();
     TaskList tasks =
         TaskList.open(
             settings.node(),
@@ -244,7 +249,12 @@ public final class ApiDaemon implements AutoCloseable {
     sessions = access.sessions();
     GuestConfigs configs = new GuestConfigs(settings.etcPve());
     StorageMethods storageMethods =
-        new StorageMethods(storages, settings.node(), tree, fileLocks::hold, configs::user);
+        new StorageMethods(
+            storages,
+            settings.node(),
+            tree,
+            fileLocks::hold,
+            new VolumeOwners(configs::texts)::user);
 
     List<MethodSet> methods = new ArrayList<>();
     methods.add(new HostMethods(host, clock));
@@ -282,11 +292,14 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new OperationMethods(journal, scheduler, tasks));
     methods.add(storageMethods);
 
-    Resources resources = new Resources(cluster, configs, users::file);
-    methods.add(new ClusterMethods(cluster, resources, configs));
-    ChangeMethods changes = new ChangeMethods(clock.millis());
-    methods.add(changes);
-    methods.add(new PoolMethods(users, access.pools(), resources::members));
+    ClusterResources resources =
+        new ClusterResources(cluster, configs, () -> ClusterMethods.pools(users.file()));
+    methods.add(new ClusterMethods(cluster, resources, configs, users::file));
+    ChangeCounter changes = new ChangeCounter(clock.millis());
+    methods.add(new ChangeMethods(changes));
+    methods.add(
+        new PoolMethods(
+            users, access.pools(), call -> ResourceVisibility.members(call, resources)));
     Metrics metrics =
         Metrics.of(
             history,
@@ -382,8 +395,8 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new CephMethods(ceph, StorageMethods.storageFile(tree, fileLocks::hold)));
     BackupDefaults.Source backupDefaults =
         BackupDefaults.in(settings.etcPve().resolveSibling("vzdump.conf"));
-    BackupRun backups =
-        new BackupRun(
+    BackupRunner backups =
+        new BackupRunner(
             guests,
             storages,
             settings.node(),
@@ -396,13 +409,13 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new BackupMethods(backups, storages, settings.node()));
     methods.add(new BackupJobMethods(jobs, clock));
     methods.add(
-        new UncoveredMethods(
+        new BackupInfoMethods(
             jobs,
-            resources::members,
+            call -> ResourceVisibility.members(call, resources),
             configs::config,
             pool -> poolGuests(users, pool),
             backupDefaults));
-    methods.add(new ImportMethods(storages, guests, configs::user));
+    methods.add(new ImportMethods(storages, guests, new VolumeOwners(configs::texts)::user));
     SectionFile replication = new SectionFile(tree, fileLocks::hold, ReplicationJob.FILE);
     ReplicationJobs replicationJobs =
         new ReplicationJobs(
@@ -413,7 +426,8 @@ public final class ApiDaemon implements AutoCloseable {
             new GuestReplicator(guests.replication(), configs::datacenterCfg),
             settings.state(),
             clock);
-    methods.add(new ReplicationMethods(replication, places(guests, cluster)));
+    methods.add(
+        new ReplicationMethods(new ReplicationConfig(replication, places(guests, cluster))));
     methods.add(new NodeReplicationMethods(replicationJobs));
     methods.add(new ReplicaHostMethods(guests.replication()));
     methods.add(new ConsoleMethods(guests, consoles));
@@ -423,8 +437,11 @@ public final class ApiDaemon implements AutoCloseable {
             consoles,
             (user, path) ->
                 users.active(user) ? users.decision().on(user, path).keySet() : Set.of()));
-    NodeGuests nodeGuests =
-        new NodeGuests(guests, ha.requests(), configs::datacenterCfg, new HaAbsence(programs));
+    BulkActions nodeGuests =
+        new BulkActions(
+            guests,
+            new HaBulkControl(ha.requests(), new HaAbsence(programs)),
+            configs::datacenterCfg);
     methods.add(new BulkMethods(nodeGuests));
     Path haRun = settings.run().resolve("quorate");
     ClusterShutdownMark shutdownMark = new ClusterShutdownMark(haRun, SystemCalls::bootMs);
@@ -444,14 +461,17 @@ public final class ApiDaemon implements AutoCloseable {
     dispatcher = new Dispatcher(settings.node(), table, tasks, https, clusterFs::onBehalf);
 
     publisher =
-        Publisher.start(
-            clusterFs, new NodeState(host, storageMethods, tasks, history).with(localGuests));
+        new StatusPublisher(
+            scheduler,
+            clusterFs,
+            new NodeState(host, storageMethods, tasks, history).with(localGuests));
     publishing.set(publisher);
     localGuests.adoptWhenMounted(settings.etcPve());
-    bootStart.begin(tasks);
+    bootStart.schedule(scheduler, tasks);
     journal.start(scheduler);
     access.syncJobs().schedule(scheduler, tasks, () -> isFirst(cluster, settings.node()));
     metrics.schedule(scheduler);
+    replicationJobs.schedule(scheduler);
     ha.scheduleRearming(scheduler, () -> isFirst(cluster, settings.node()));
     new BackupJobs(jobs, backups, guests, settings.node(), clock).watch(scheduler, tasks);
     new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
@@ -465,7 +485,6 @@ public final class ApiDaemon implements AutoCloseable {
         .watch(scheduler, guests.standstills(), publisher::wake);
     watching =
         List.of(
-            replicationJobs.watch(),
             WitnessWatch.start(settings.etcPve(), settings.node(), clusterFs),
             Thread.ofVirtual().name("network").start(reload::resume));
     watch =
@@ -527,7 +546,7 @@ public final class ApiDaemon implements AutoCloseable {
     }
     switch (event) {
       case ClusterEvent.Connected() -> {
-        publisher.tellAll();
+        publisher.republish();
         https.look();
       }
       case ClusterEvent.Changed(String path, long version) -> {
@@ -547,7 +566,7 @@ public final class ApiDaemon implements AutoCloseable {
   }
 
   /** The first tasks may start before there is anyone to tell. */
-  private static void wake(@Nullable Publisher publisher) {
+  private static void wake(@Nullable StatusPublisher publisher) {
     if (publisher != null) {
       publisher.wake();
     }
@@ -586,8 +605,8 @@ public final class ApiDaemon implements AutoCloseable {
     return guests.everywhere().keySet();
   }
 
-  private static ReplicationMethods.Places places(Guests guests, ClusterFsView cluster) {
-    return new ReplicationMethods.Places() {
+  private static ReplicationConfig.Locations places(Guests guests, ClusterFsView cluster) {
+    return new ReplicationConfig.Locations() {
       @Override
       public Optional<NodeName> of(VmId guest) throws IOException {
         return Optional.ofNullable(guests.everywhere().get(guest));
@@ -663,7 +682,7 @@ public final class ApiDaemon implements AutoCloseable {
     cephMonitors.close();
     watching.forEach(Thread::interrupt);
     watch.close();
-    publisher.close();
+
     history.close();
     local.close();
     https.close();

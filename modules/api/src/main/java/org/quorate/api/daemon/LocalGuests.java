@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.quorate.api.overview.GuestStates;
+import org.quorate.cluster.status.GuestStates;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.RecoveryListener;

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.api.host.Host;
 import org.quorate.api.overview.ClusterMethods;
-import org.quorate.api.overview.GuestStates;
-import org.quorate.api.overview.Publisher;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.tasks.TaskMethods;
+import org.quorate.cluster.status.GuestStates;
+import org.quorate.cluster.status.StatusPublisher;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.StorageId;
 import org.quorate.operations.tasks.TaskList;
@@ -26,8 +26,8 @@ final class NodeState {
     this.history = history;
   }
 
-  Publisher.Sources with(GuestStates guests) {
-    return new Publisher.Sources(this::node, guests, this::storages, this::tasks);
+  StatusPublisher.Sources with(GuestStates guests) {
+    return new StatusPublisher.Sources(this::node, guests, this::storages, this::tasks);
   }
 
   private Map<String, Object> node() {

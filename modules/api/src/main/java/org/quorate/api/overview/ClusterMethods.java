@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
@@ -17,7 +20,9 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.overview.GuestConfigs.Guest;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.cluster.status.GuestConfigs.Guest;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -35,17 +40,23 @@ public final class ClusterMethods implements MethodSet {
   private static final int DEFAULT_LOG_ENTRIES = 50;
 
   private final ClusterView cluster;
-  private final Resources resources;
+  private final ClusterResources resources;
   private final PublishedStatus published;
   private final GuestConfigs guests;
-  private final KnownAnswers answers;
+  private final Supplier<UserFile> users;
+  private final ResponseCache answers;
 
-  public ClusterMethods(ClusterView cluster, Resources resources, GuestConfigs guests) {
+  public ClusterMethods(
+      ClusterView cluster,
+      ClusterResources resources,
+      GuestConfigs guests,
+      Supplier<UserFile> users) {
+    this.users = users;
     this.cluster = cluster;
     this.resources = resources;
     this.published = new PublishedStatus(cluster);
     this.guests = guests;
-    this.answers = new KnownAnswers(guests.etcPve(), cluster);
+    this.answers = new ResponseCache(guests.etcPve(), cluster);
   }
 
   @Override
@@ -75,7 +86,7 @@ public final class ClusterMethods implements MethodSet {
             Permission.partial("the caller's entries, or all with Sys.Syslog on /"),
             call ->
                 cluster.log(call.integer("max", DEFAULT_LOG_ENTRIES)).stream()
-                    .filter(entry -> Visible.entry(call, entry))
+                    .filter(entry -> ResourceVisibility.entry(call, entry))
                     .map(ClusterMethods::entry)
                     .toList()),
         get(
@@ -97,7 +108,7 @@ public final class ClusterMethods implements MethodSet {
             "The cluster's nodes.",
             Parameters.none(),
             Permission.partial("a node's usage with Sys.Audit on it"),
-            call -> Visible.nodes(call, resources.nodeRows())));
+            call -> ResourceVisibility.nodes(call, resources.nodeRows())));
   }
 
   private static Method get(
@@ -129,10 +140,10 @@ public final class ClusterMethods implements MethodSet {
       row.put("name", node.name().value());
       row.put("nodeid", info.clustered() ? node.nodeid() : 0);
       row.put("ip", node.ip());
-      row.put("online", Resources.isOnline(info, node) ? 1 : 0);
+      row.put("online", ClusterResources.isOnline(info, node) ? 1 : 0);
       row.put("local", node.name().equals(info.node()) ? 1 : 0);
       row.put("level", "");
-      if (Resources.isOnline(info, node)) {
+      if (ClusterResources.isOnline(info, node)) {
         addSpaceWarning(row, node);
       }
       out.add(row);
@@ -160,16 +171,16 @@ public final class ClusterMethods implements MethodSet {
   private Object rows(Call call, String type) {
     List<Map<String, Object>> out = new ArrayList<>();
     if (type.isEmpty() || type.equals("vm")) {
-      out.addAll(Visible.guests(call, resources.guestRows()));
+      out.addAll(ResourceVisibility.guests(call, resources.guestRows()));
     }
     if (type.isEmpty() || type.equals("node")) {
-      out.addAll(Visible.nodes(call, resources.nodeRows()));
+      out.addAll(ResourceVisibility.nodes(call, resources.nodeRows()));
     }
     if (type.isEmpty() || type.equals("storage")) {
-      out.addAll(Visible.storages(call, resources.storageRows()));
+      out.addAll(ResourceVisibility.storages(call, resources.storageRows()));
     }
     if (type.isEmpty()) {
-      out.addAll(Visible.pools(call, resources.poolRows()));
+      out.addAll(ResourceVisibility.pools(call, resources.poolRows()));
     }
     return out;
   }
@@ -177,7 +188,7 @@ public final class ClusterMethods implements MethodSet {
   private Object tasks(Call call) {
     return cluster.info().nodes().stream()
         .flatMap(node -> published.tasks(node.name()).stream())
-        .filter(task -> Visible.task(call, task))
+        .filter(task -> ResourceVisibility.task(call, task))
         .sorted(Comparator.comparingLong(ClusterMethods::startTime).reversed())
         .toList();
   }
@@ -196,7 +207,7 @@ public final class ClusterMethods implements MethodSet {
       return wanted.value();
     }
     Set<VmId> unusable = new HashSet<>(taken);
-    unusable.addAll(resources.reservedForOthers(call));
+    unusable.addAll(ResourceVisibility.reservedForOthers(call, users.get()));
     return NextId.of(guests.datacenterCfg(), unusable).value();
   }
 
@@ -211,5 +222,12 @@ public final class ClusterMethods implements MethodSet {
     out.put("user", entry.ident());
     out.put("msg", entry.message());
     return out;
+  }
+
+  /** The pools of {@code user.cfg}, for {@link ClusterResources}. */
+  public static List<ClusterResources.Pool> pools(UserFile users) {
+    return users.all(UserEntry.Pool.class).stream()
+        .map(pool -> new ClusterResources.Pool(pool.name(), pool.guests()))
+        .toList();
   }
 }

@@ -13,9 +13,10 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import org.quorate.api.backup.JobList;
 import org.quorate.api.disclosure.ClusterFileView;
+import org.quorate.cluster.status.EtcPve;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.ha.files.HaFileNotices;
 import org.quorate.ha.files.HaFiles;
@@ -81,7 +82,7 @@ public final class ConfigNotices implements MethodSet {
           .ifPresent(file -> notices.addAll(StorageConfig.parse(file).notices()));
       notices.addAll(AccessNotices.read(files.tree()));
       notices.addAll(new HaFileNotices(files).read());
-      notices.addAll(JobList.notices(files.tree()));
+      notices.addAll(BackupJobList.notices(files.tree()));
       for (var home : files.homes().entrySet()) {
         options(notices, HaFiles.guestPath(home.getKey(), home.getValue()));
       }

@@ -14,6 +14,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.model.config.Section;
 
 /** {@code /nodes/{node}/replication}: how the jobs of a node's guests are doing. */

@@ -19,15 +19,16 @@ import org.quorate.guest.replication.nodes.Arrival;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.nodes.TargetUnreachable;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** Another node's {@link ReplicaHostMethods}, asked by this node as root. */
 public final class RemoteReplicas implements ReplicaHost {
-  /** The call went out, and no answer came. */
-  static final int CONNECT_FAILED = 595;
+  private static final int CONNECT_FAILED = 595;
 
+  /** The call went out, and no answer came. */
   private static final int ANSWER_FAILED = 596;
 
   private static final int NO_SUCH_METHOD = 501;
@@ -117,11 +118,8 @@ public final class RemoteReplicas implements ReplicaHost {
       answer = others.ask(node, new Request(verb, url, parameters, Caller.LOCAL_ROOT));
     } catch (ApiException failed) {
       switch (failed.status()) {
-        case CONNECT_FAILED -> {
-          Refused away = new Refused(failed.sentence());
-          away.initCause(failed); // tells that the node is away, not that it refuses
-          throw away;
-        }
+        case CONNECT_FAILED ->
+            throw new Refused(failed.sentence(), new TargetUnreachable(failed.sentence()));
         case ANSWER_FAILED -> throw new IOException(failed.sentence(), failed);
         case NO_SUCH_METHOD ->
             throw new Refused("node '" + node + "' is too old to keep replicas: update it");

@@ -23,6 +23,10 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.backup.job.BackupDefaults;
+import org.quorate.guest.backup.job.BackupJobList;
+import org.quorate.guest.backup.job.BackupJobs;
+import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -60,8 +64,8 @@ class BackupMethodsTest {
     guests.create(new VmId(101), Map.of(), Progress.SILENT);
     SectionFile file =
         new SectionFile(new Tree(pve, Tree.LIMIT), (path, edit) -> edit.call(), "jobs.cfg");
-    BackupRun run =
-        new BackupRun(
+    BackupRunner run =
+        new BackupRunner(
             guests,
             storages,
             NODE,
@@ -275,11 +279,11 @@ class BackupMethodsTest {
     Files.writeString(
         dir.resolve("pve/jobs.cfg"), "vzdump: old\n\tall yes\n\tdumpdir /x\n\tscript /y\n");
     Tree tree = new Tree(dir.resolve("pve"), Tree.LIMIT);
-    assertThat(JobList.notices(tree))
+    assertThat(BackupJobList.notices(tree))
         .asString()
         .contains("'old' cannot run: dumpdir", "'old': option 'script' has no effect");
     call(Verb.PUT, "/cluster/backup/old", Map.of("enabled", "0"));
-    assertThat(JobList.notices(tree)).isEmpty();
+    assertThat(BackupJobList.notices(tree)).isEmpty();
     assertThat(call(Verb.GET, "/cluster/backup/old", Map.of())).asString().contains("all=1");
   }
 

@@ -16,9 +16,11 @@ import org.quorate.api.Caller;
 import org.quorate.api.Page;
 import org.quorate.api.Request;
 import org.quorate.api.TasksAtOnce;
+import org.quorate.guest.bulk.shutdown.ClusterShutdown;
 import org.quorate.guest.config.Startup;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** node1 shuts down a cluster whose node3 is off. */
@@ -58,9 +60,12 @@ class ClusterShutdownTest {
             new TreeMap<>(Map.of(node(1), true, node(2), true, node(3), false)),
             homes,
             startups,
-            OrderFile.parse(rules).rules());
-    new ClusterShutdown(cluster, this::answer, Caller.LOCAL_ROOT, new TasksAtOnce.Lines(log))
-        .run(Map.of());
+            ClusterShutdownMethods.dependencies(OrderFile.parse(rules)));
+    new ClusterShutdown(
+            cluster,
+            new RemoteShutdown(this::answer, Caller.LOCAL_ROOT, Map.of()),
+            new TasksAtOnce.Lines(log))
+        .run();
   }
 
   private void refuse(String request, int status) {
@@ -108,7 +113,10 @@ class ClusterShutdownTest {
   void aMissingPrivilegeEndsItBeforeAnyGuestIsTouched() {
     guest(100, 1, "");
     refuse("PUT node2 quorate/shutdown", 403);
-    assertThatThrownBy(this::shutDown).isInstanceOf(ApiException.class);
+    assertThatThrownBy(this::shutDown)
+        .isInstanceOfSatisfying(
+            Refused.class,
+            refused -> assertThat(refused.reason()).isEqualTo(Refused.Reason.FORBIDDEN));
     assertThat(asked)
         .containsExactly("PUT node1 quorate/shutdown", "DELETE node1 quorate/shutdown");
   }

@@ -27,9 +27,7 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Parameters;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
-import org.quorate.api.backup.BackupDefaults;
 import org.quorate.api.backup.BackupMethods;
-import org.quorate.api.backup.BackupRun;
 import org.quorate.api.ceph.CephMethods;
 import org.quorate.api.history.HistoryMethods;
 import org.quorate.api.host.ReportMethods;
@@ -44,6 +42,8 @@ import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.CephFile;
 import org.quorate.ceph.CephNode;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.backup.job.BackupDefaults;
+import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -166,8 +166,8 @@ class DisclosureTest {
          {"section":"global","name":"osd_pool_default_size","value":"3"}]
         """;
     CephFile cephFile = new CephFile(tree, (file, edit) -> edit.call());
-    BackupRun backups =
-        new BackupRun(
+    BackupRunner backups =
+        new BackupRunner(
             guests,
             storages,
             NODE,

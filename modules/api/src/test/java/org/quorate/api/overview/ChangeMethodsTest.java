@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
+import org.quorate.cluster.status.ChangeCounter;
 import org.quorate.clusterfs.client.ClusterEvent;
 
 /** Who waits for a change hears of it at once, also of one that came between two questions. */
@@ -17,8 +18,8 @@ class ChangeMethodsTest {
   private static final ClusterEvent NEWS =
       new ClusterEvent.Changed("nodes/a/qemu-server/1.conf", 2);
 
-  private final ChangeMethods changes = new ChangeMethods(5);
-  private final MethodTable table = new MethodTable(List.of(changes));
+  private final ChangeCounter changes = new ChangeCounter(5);
+  private final MethodTable table = new MethodTable(List.of(new ChangeMethods(changes)));
 
   private Object ask(String after) {
     return table.answer(

@@ -23,6 +23,8 @@ import org.quorate.api.Caller;
 import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -68,8 +70,9 @@ class ClusterMethodsTest {
             List.of(
                 new ClusterMethods(
                     new FakeCluster(),
-                    new Resources(new FakeCluster(), etcPve),
-                    new GuestConfigs(etcPve))));
+                    new ClusterResources(new FakeCluster(), etcPve),
+                    new GuestConfigs(etcPve),
+                    () -> UserFile.parse(""))));
   }
 
   @Test
@@ -81,7 +84,7 @@ class ClusterMethodsTest {
         "n2/quorate-guests-waiting",
         "{\"101\":{\"status\":\"stopped\",\"status-reason\":\"waiting\"}}");
     List<Map<String, Object>> rows =
-        new Resources(new FakeCluster(), etcPve)
+        new ClusterResources(new FakeCluster(), etcPve)
             .guestRows().stream()
                 .sorted(Comparator.comparing(row -> String.valueOf(row.get("id"))))
                 .toList();
@@ -239,8 +242,10 @@ class ClusterMethodsTest {
             List.of(
                 new ClusterMethods(
                     new FakeCluster(),
-                    new Resources(new FakeCluster(), configs, () -> users),
-                    configs)));
+                    new ClusterResources(
+                        new FakeCluster(), configs, () -> ClusterMethods.pools(users)),
+                    configs,
+                    () -> users)));
     Caller tenant = new Caller(UserId.parse("anna@pve"), "192.0.2.9", null, null, false);
     Tasks none = new TasksAtOnce(new NodeName("n1"), List.of());
     assertThat(table.answer(table.find(Verb.GET, "/cluster/nextid"), tenant, Map.of(), none))

@@ -2,6 +2,7 @@ package org.quorate.api.replication;
 
 import java.io.IOException;
 import java.util.function.Predicate;
+import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.config.Section;
 

@@ -23,6 +23,11 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.replication.job.JobState;
+import org.quorate.guest.replication.job.ReplicationConfig;
+import org.quorate.guest.replication.job.ReplicationJobs;
+import org.quorate.guest.replication.job.Replicator;
+import org.quorate.guest.replication.nodes.TargetUnreachable;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -64,14 +69,16 @@ class ReplicationMethodsTest {
             tree, file, NODE, guests, new Played(), dir.resolve("state"), this::instant);
     table =
         new MethodTable(
-            List.of(new ReplicationMethods(file, new Places()), new NodeReplicationMethods(jobs)));
+            List.of(
+                new ReplicationMethods(new ReplicationConfig(file, new Places())),
+                new NodeReplicationMethods(jobs)));
   }
 
   private java.time.Instant instant() {
     return now.atZone(ZoneId.systemDefault()).toInstant();
   }
 
-  private static final class Places implements ReplicationMethods.Places {
+  private static final class Places implements ReplicationConfig.Locations {
     @Override
     public Optional<NodeName> of(VmId guest) {
       return Optional.of(NODE).filter(node -> guest.value() < 102);
@@ -87,9 +94,7 @@ class ReplicationMethodsTest {
     @Override
     public Optional<Long> copy(ReplicationJob job, Progress progress) throws IOException {
       if (away) {
-        Refused refused = new Refused("node2: Connection refused");
-        refused.initCause(new ApiException(RemoteReplicas.CONNECT_FAILED, "Connection refused"));
-        throw refused;
+        throw new Refused("node2: Connection refused", new TargetUnreachable("Connection refused"));
       }
       if (failure.isPresent()) {
         throw new IOException(failure.get());

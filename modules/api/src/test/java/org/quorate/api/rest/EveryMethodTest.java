@@ -50,8 +50,7 @@ import org.quorate.api.host.network.Reload;
 import org.quorate.api.metrics.MetricMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.overview.ClusterMethods;
-import org.quorate.api.overview.GuestConfigs;
-import org.quorate.api.overview.Resources;
+import org.quorate.api.overview.ResourceVisibility;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.pki.NodeCertificates;
 import org.quorate.api.pools.PoolMethods;
@@ -59,6 +58,8 @@ import org.quorate.api.qemu.CapabilityMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.CephFile;
 import org.quorate.ceph.CephNode;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -89,7 +90,9 @@ class EveryMethodTest {
             + "pool:web::100::\nrole:web:VM.Audit:\n");
     Tree tree = new Tree(etcPve, Tree.LIMIT);
     AccessStore users = new AccessStore(tree, (file, edit) -> edit.call(), InstantSource.system());
-    Resources resources = new Resources(new OneNode(), new GuestConfigs(etcPve), users::file);
+    ClusterResources resources =
+        new ClusterResources(
+            new OneNode(), new GuestConfigs(etcPve), () -> ClusterMethods.pools(users.file()));
     Files.createDirectories(etcPve.resolve("priv"));
     Files.writeString(etcPve.resolve("priv/ceph.client.admin.keyring"), "[client.admin]\n");
     Files.writeString(
@@ -141,12 +144,13 @@ class EveryMethodTest {
                 devices,
                 new NodeName("node1"),
                 (other, request) -> List.of()),
-            new PoolMethods(users, new PoolEditor(users), resources::members),
+            new PoolMethods(
+                users, new PoolEditor(users), call -> ResourceVisibility.members(call, resources)),
             new TicketMethods(
                 new ConsoleTickets(System::nanoTime), (user, path) -> Set.of("VM.Console")),
             new ClusterBulkMethods(
                 () -> new TreeMap<>(Map.of(new VmId(100), new NodeName("node1"))), request -> null),
-            new ClusterMethods(new OneNode(), resources, new GuestConfigs(etcPve)))) {
+            new ClusterMethods(new OneNode(), resources, new GuestConfigs(etcPve), users::file))) {
       assertThat(AnyCalls.defects(node.table, directory, Seeds.ofRun(), ROUNDS))
           .as(Seeds.replay(getClass()))
           .isEmpty();

@@ -29,6 +29,7 @@ import org.quorate.api.hardware.HostDevices;
 import org.quorate.api.hardware.MappingMethods;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.guest.replication.job.ReplicationConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
@@ -79,7 +80,8 @@ class SharedFilesTest {
             new MappingMethods(
                 tree, lock, HostDevices.HERE, new NodeName("one"), (peer, request) -> null),
             new ReplicationMethods(
-                new SectionFile(tree, lock, "replication.cfg"), new OnNodeOne()));
+                new ReplicationConfig(
+                    new SectionFile(tree, lock, "replication.cfg"), new OnNodeOne())));
     accounts = new Accounts(node, etcPve);
     accounts.create(ANNA);
     accounts.create("bert@pve");
@@ -101,7 +103,7 @@ class SharedFilesTest {
     anna = accounts.session(ANNA);
   }
 
-  private static final class OnNodeOne implements ReplicationMethods.Places {
+  private static final class OnNodeOne implements ReplicationConfig.Locations {
     @Override
     public Optional<NodeName> of(VmId guest) {
       return Optional.of(new NodeName("one"));

@@ -30,12 +30,12 @@ import org.quorate.api.Verb;
 import org.quorate.api.access.AccessApi;
 import org.quorate.api.access.TestAccess;
 import org.quorate.api.backup.BackupMethods;
-import org.quorate.api.backup.BackupRun;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
@@ -87,8 +87,8 @@ class TenantRightsTest {
     AccessStore users = access.store();
     Storages storages = new Storages(pve.resolve("storage.cfg"), NODE);
     Guests guests = new Guests(GuestSettings.of(NODE, pve, dir.resolve("run")), storages);
-    BackupRun backups =
-        new BackupRun(
+    BackupRunner backups =
+        new BackupRunner(
             guests, storages, NODE, vmid -> false, pool -> List.of(), () -> "", () -> now);
     table =
         new MethodTable(

@@ -11,18 +11,15 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.NotManaged;
 import org.quorate.api.backup.BackupMethods;
-import org.quorate.api.backup.BackupRun;
 import org.quorate.api.ha.HaInsightMethods;
-import org.quorate.api.overview.GuestConfigs;
 import org.quorate.api.qemu.ClusterNodes;
 import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.QemuMethods;
-import org.quorate.api.replication.GuestReplicator;
 import org.quorate.api.replication.ManualScheduler;
 import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
-import org.quorate.api.replication.ReplicationJobs;
 import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -30,6 +27,10 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Quorum;
+import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.replication.job.GuestReplicator;
+import org.quorate.guest.replication.job.ReplicationConfig;
+import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.model.NodeName;
@@ -77,8 +78,9 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
             new GuestReplicator(guests.replication(), configs::datacenterCfg),
             state,
             daemon);
-    BackupRun backups =
-        new BackupRun(guests, storages, node, vmid -> false, pool -> List.of(), () -> "", daemon);
+    BackupRunner backups =
+        new BackupRunner(
+            guests, storages, node, vmid -> false, pool -> List.of(), () -> "", daemon);
     ClusterFsClient unused = new ClusterFsClient(run.resolve("none"), ClusterFsClient.LIMIT);
     List<MethodSet> methods =
         List.of(
@@ -89,7 +91,7 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
                 configs::datacenterCfg,
                 new GuestTraces(tree, lock)),
             new BackupMethods(backups, storages, node),
-            new ReplicationMethods(jobFile, places(guests)),
+            new ReplicationMethods(new ReplicationConfig(jobFile, places(guests))),
             new NodeReplicationMethods(jobs),
             new ReplicaHostMethods(guests.replication()),
             new HaInsightMethods(
@@ -97,8 +99,8 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
     return new NodeApi(guests, new MethodTable(methods), new ManualScheduler(jobs, guests));
   }
 
-  private static ReplicationMethods.Places places(Guests guests) {
-    return new ReplicationMethods.Places() {
+  private static ReplicationConfig.Locations places(Guests guests) {
+    return new ReplicationConfig.Locations() {
       @Override
       public Optional<NodeName> of(VmId guest) throws IOException {
         return Optional.ofNullable(guests.everywhere().get(guest));

@@ -1,0 +1,153 @@
+package org.quorate.api.backup;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Verb;
+import org.quorate.guest.backup.job.BackupCoverage;
+import org.quorate.guest.backup.job.BackupDefaults;
+import org.quorate.guest.backup.job.BackupJobList;
+import org.quorate.guest.config.Drive;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.config.GuestConfig;
+import org.quorate.model.config.Section;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.storage.VolumeId;
+
+/** Whom the backup jobs take care of, with which disks, and whom none does. */
+public final class BackupInfoMethods implements MethodSet {
+  private final SectionFile file;
+  private final Function<Call, List<Map<String, Object>>> resources;
+  private final Function<VmId, GuestConfig> configs;
+  private final Function<String, List<VmId>> pools;
+  private final BackupDefaults.Source defaults;
+
+  /** For a node without vzdump.conf. */
+  public BackupInfoMethods(
+      SectionFile file,
+      Function<Call, List<Map<String, Object>>> resources,
+      Function<VmId, GuestConfig> configs,
+      Function<String, List<VmId>> pools) {
+    this(file, resources, configs, pools, () -> BackupDefaults.NONE);
+  }
+
+  /**
+   * Compares jobs and guests.
+   *
+   * @param resources rows of {@code /cluster/resources}
+   * @param configs each guest's configuration
+   * @param pools the guests of a pool
+   */
+  public BackupInfoMethods(
+      SectionFile file,
+      Function<Call, List<Map<String, Object>>> resources,
+      Function<VmId, GuestConfig> configs,
+      Function<String, List<VmId>> pools,
+      BackupDefaults.Source defaults) {
+    this.defaults = defaults;
+    this.file = file;
+    this.resources = resources;
+    this.configs = configs;
+    this.pools = pools;
+  }
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.GET,
+            "/cluster/backup-info",
+            "What lies below this path.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            call -> List.of(Map.of("name", "not-backed-up", "subdir", "not-backed-up"))),
+        new Method(
+            Verb.GET,
+            "/cluster/backup-info/not-backed-up",
+            "The guests that no enabled backup job saves.",
+            Parameters.none(),
+            Permission.on("/", "Sys.Audit"),
+            this::uncovered),
+        new Method(
+            Verb.GET,
+            "/cluster/backup/{id}/included_volumes",
+            "The guests that a backup job saves, and which of their disks.",
+            Parameters.none(),
+            Permission.on("/", "Sys.Audit"),
+            this::covered));
+  }
+
+  private Object covered(Call call) throws IOException {
+    BackupJobList jobs = BackupJobList.read(file);
+    Section job = jobs.job(call.path("id"));
+    BackupCoverage coverage = new BackupCoverage(jobs, pools);
+    return Map.of(
+        "children",
+        resources.apply(call).stream()
+            .filter(row -> isVm(row) && coverage.selects(job, vmid(row), node(row)))
+            .map(this::withDisks)
+            .toList());
+  }
+
+  private Map<String, Object> withDisks(Map<String, Object> guest) {
+    SortedMap<String, String> settings = new TreeMap<>(configs.apply(vmid(guest)).settings());
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("id", guest.get("vmid"));
+    row.put("name", guest.getOrDefault("name", ""));
+    row.put("type", GuestType.VM.apiName());
+    row.put(
+        "children",
+        Drive.seen(settings).stream().filter(drive -> !drive.isEmpty()).map(this::disk).toList());
+    return row;
+  }
+
+  private Map<String, Object> disk(Drive drive) {
+    Optional<String> reason = BackupCoverage.exclusion(drive);
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("id", drive.key());
+    row.put("name", drive.volume().map(VolumeId::toString).or(drive::device).orElse(""));
+    row.put("included", reason.isEmpty() ? 1 : 0);
+    row.put("reason", reason.orElse("it is saved"));
+    row.put("leaf", 1);
+    return row;
+  }
+
+  private Object uncovered(Call call) throws IOException {
+    BackupCoverage coverage = new BackupCoverage(BackupJobList.read(file), pools);
+    BackupDefaults here = defaults.read();
+    return resources.apply(call).stream()
+        .filter(row -> isVm(row) && !coverage.isCovered(vmid(row), node(row), here))
+        .map(BackupInfoMethods::named)
+        .toList();
+  }
+
+  private static Map<String, Object> named(Map<String, Object> guest) {
+    Map<String, Object> row = new LinkedHashMap<>(guest);
+    row.keySet().retainAll(List.of("vmid", "name", "type"));
+    return row;
+  }
+
+  private static boolean isVm(Map<String, Object> row) {
+    return GuestType.VM.apiName().equals(row.get("type"));
+  }
+
+  private static VmId vmid(Map<String, Object> row) {
+    return VmId.parse(String.valueOf(row.get("vmid")));
+  }
+
+  private static NodeName node(Map<String, Object> row) {
+    return new NodeName(String.valueOf(row.get("node")));
+  }
+}

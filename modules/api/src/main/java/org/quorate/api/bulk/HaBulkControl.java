@@ -1,0 +1,47 @@
+package org.quorate.api.bulk;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.quorate.guest.bulk.action.HaControl;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/**
+ * Connects bulk actions to the HA manager.
+ *
+ * @param absent see {@link HaAbsence}
+ */
+public record HaBulkControl(HaRequests ha, BooleanSupplier absent) implements HaControl {
+  @Override
+  public boolean controls(ServiceId sid) throws IOException {
+    return ha.steered(sid);
+  }
+
+  @Override
+  public Optional<String> startObstacle(ServiceId sid) throws IOException {
+    return ha.obstacle(sid);
+  }
+
+  @Override
+  public void start(ServiceId sid) {
+    ha.request(sid, RequestedState.STARTED);
+  }
+
+  @Override
+  public void stop(ServiceId sid, int timeoutSeconds) throws IOException {
+    ha.stop(sid, timeoutSeconds);
+  }
+
+  @Override
+  public void migrate(ServiceId sid, NodeName target) throws IOException {
+    ha.move(sid, target);
+  }
+
+  @Override
+  public boolean isAbsent() {
+    return absent.getAsBoolean();
+  }
+}

@@ -1,0 +1,115 @@
+package org.quorate.api.bulk;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
+import org.quorate.api.Page;
+import org.quorate.api.Request;
+import org.quorate.api.Verb;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Upid;
+
+/**
+ * One node's part of what is done on many: a task there, whose log goes into this one's as it
+ * grows.
+ *
+ * @param nodes asks the node that a request names, this one too
+ * @param caller who asked, so that the node applies its own rules to that user
+ */
+public record RemoteTask(
+    Function<Request, @Nullable Object> nodes, Caller caller, NodeName node, Progress log) {
+  private static final Duration EVERY = Duration.ofMillis(500);
+
+  /** A node that is silent for a minute may be gone; its task is not watched any longer. */
+  private static final int SILENT_MAX = 120;
+
+  private static final int LINES = 1000;
+  private static final String WARNING = "WARN: ";
+
+  /** Returns when the node's task ended; an interrupt stops it. */
+  void run(String action, Map<String, String> parameters) throws InterruptedException {
+    String task;
+    try {
+      task = "/tasks/" + Upid.pathSegment(String.valueOf(ask(Verb.POST, "/" + action, parameters)));
+    } catch (ApiException refused) {
+      log.warn("node '" + node + "': " + refused.sentence());
+      return;
+    }
+    try {
+      watch(task);
+    } catch (InterruptedException stop) {
+      try {
+        var unused = ask(Verb.DELETE, task, Map.of());
+      } catch (ApiException away) {
+        log.warn("node '" + node + "': its part was not stopped: " + away.sentence());
+      }
+      throw stop;
+    }
+  }
+
+  private void watch(String task) throws InterruptedException {
+    long seen = 0;
+    int silent = 0;
+    while (true) {
+      try {
+        boolean ended =
+            ask(Verb.GET, task + "/status", Map.of()) instanceof Map<?, ?> status
+                && "stopped".equals(status.get("status"));
+        long before;
+        do {
+          before = seen;
+          seen = copy(task, seen);
+        } while (seen - before == LINES);
+        if (ended) {
+          return;
+        }
+        silent = 0;
+      } catch (ApiException away) {
+        if (++silent == SILENT_MAX) {
+          log.warn("node '" + node + "' does not answer any more: " + away.sentence());
+          return;
+        }
+      }
+      Thread.sleep(EVERY);
+    }
+  }
+
+  /** Copies what is new; how many lines are seen now. */
+  private long copy(String task, long seen) {
+    Object answer =
+        ask(
+            Verb.GET,
+            task + "/log",
+            Map.of("start", Long.toString(seen), "limit", Integer.toString(LINES)));
+    List<?> rows = answer instanceof Page page ? page.rows() : List.of();
+    long last = seen;
+    for (Object row : rows) {
+      if (row instanceof Map<?, ?> line && line.get("n") instanceof Number number) {
+        if (number.longValue() > seen && !"no content".equals(line.get("t"))) {
+          last = number.longValue();
+          tell(String.valueOf(line.get("t")));
+        }
+      }
+    }
+    return last;
+  }
+
+  private void tell(String line) {
+    if (line.startsWith(WARNING)) {
+      log.warn(node + ": " + line.substring(WARNING.length()));
+    } else if (line.startsWith("TASK ERROR: ")) {
+      log.warn(node + ": " + line.substring("TASK ERROR: ".length()));
+    } else if (!line.startsWith("TASK ")) {
+      log.line(node + ": " + line);
+    }
+  }
+
+  private @Nullable Object ask(Verb verb, String path, Map<String, String> parameters) {
+    return nodes.apply(new Request(verb, "/nodes/" + node + path, parameters, caller));
+  }
+}

@@ -1,0 +1,482 @@
+package org.quorate.api.bulk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.api.ApiException;
+import org.quorate.api.MethodTable;
+import org.quorate.api.TasksAtOnce;
+import org.quorate.api.Verb;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.Quorum;
+import org.quorate.guest.bulk.action.BootStart;
+import org.quorate.guest.bulk.action.BulkActions;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.StreamAddress;
+import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.ServiceId;
+import org.quorate.model.Upid;
+import org.quorate.model.UserId;
+import org.quorate.model.VmId;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.TaskBody;
+import org.quorate.storage.node.Storages;
+
+/** A node's guests are started after its boot and shut down before its end; with real QEMUs. */
+class BulkMethodsTest {
+  private static final NodeName NODE = new NodeName("node1");
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  /** A node tidies up after a guest that ended, also while the test's files are being removed. */
+  @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
+  Path dir;
+
+  private final List<String> log = new CopyOnWriteArrayList<>();
+  private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final Set<ServiceId> managed = new HashSet<>();
+  private volatile Quorum.State quorum = Quorum.State.PRESENT;
+  private GuestSettings settings;
+  private Guests guests;
+  private BulkActions all;
+  private MethodTable table;
+
+  @BeforeEach
+  void aNode() throws IOException {
+    Assumptions.assumeTrue(
+        Files.isExecutable(Path.of("/usr/bin/qemu-system-x86_64")), "qemu-system-x86 is missing");
+    Files.createDirectories(dir.resolve("pve/nodes/node1"));
+    settings = GuestSettings.of(NODE, dir.resolve("pve"), dir.resolve("run"));
+    guests =
+        new Guests(
+            settings,
+            new Storages(dir.resolve("pve/storage.cfg"), NODE),
+            new Others(),
+            () -> new Quorum.View(quorum, quorum == Quorum.State.PRESENT ? "" : "no quorum"));
+    all =
+        new BulkActions(guests, new HaBulkControl(new Ha(), () -> false), () -> "max_workers: 2\n");
+    table = new MethodTable(List.of(new BulkMethods(all)));
+  }
+
+  @AfterEach
+  void nothingIsLeftRunning() throws Exception {
+    for (VmId vmid : guests.runningHere()) {
+      guests.stop(vmid, true, Progress.SILENT);
+    }
+  }
+
+  /** HA takes orders for the guests of {@link #managed}. */
+  private final class Ha implements HaRequests {
+    @Override
+    public boolean managed(ServiceId sid) {
+      return managed.contains(sid);
+    }
+
+    @Override
+    public boolean steered(ServiceId sid) {
+      return managed(sid);
+    }
+
+    @Override
+    public Optional<String> obstacle(ServiceId sid) {
+      return Optional.empty();
+    }
+
+    @Override
+    public void request(ServiceId sid, RequestedState state) {
+      asked.add(sid + " " + state);
+    }
+
+    @Override
+    public void stop(ServiceId sid, int timeoutSeconds) {
+      asked.add(sid + " stop " + timeoutSeconds);
+    }
+
+    @Override
+    public Optional<String> delay() {
+      return Optional.empty();
+    }
+
+    @Override
+    public List<String> forget(ServiceId sid) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<ServiceId> move(ServiceId sid, NodeName target) {
+      asked.add(sid + " to " + target);
+      return List.of();
+    }
+  }
+
+  /** What the other nodes say against a guest, by their names. */
+  private final Map<NodeName, List<String>> others = new HashMap<>();
+
+  private final class Others implements Cluster {
+    @Override
+    public boolean quorate() {
+      return true;
+    }
+
+    @Override
+    public Set<NodeName> online() {
+      return others.keySet();
+    }
+
+    @Override
+    public Optional<String> address(NodeName node) {
+      return Optional.of("127.0.0.1");
+    }
+
+    @Override
+    public Target target(NodeName node) {
+      return new Target() {
+        @Override
+        public List<String> obstacles(VmId vmid, boolean running) {
+          return others.getOrDefault(node, List.of());
+        }
+
+        @Override
+        public StreamAddress prepare(Migration m, Hardware hardware, StreamOptions options) {
+          throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void tell(Migration migration) {}
+
+        @Override
+        public Resumption resume(Migration migration) {
+          return Resumption.NOTHING;
+        }
+
+        @Override
+        public boolean drop(Migration migration) {
+          return true;
+        }
+      };
+    }
+  }
+
+  private void create(int vmid, String... options) throws Exception {
+    Map<String, String> all = new HashMap<>(Map.of("memory", "16"));
+    for (int i = 0; i < options.length; i += 2) {
+      all.put(options[i], options[i + 1]);
+    }
+    guests.create(new VmId(vmid), all, Progress.SILENT);
+  }
+
+  private Upid run(String type, String id, UserId user, TaskBody body) {
+    try {
+      body.run(new TasksAtOnce.Lines(log));
+      log.add(type + " ended");
+    } catch (Exception failed) {
+      log.add("TASK ERROR: " + failed.getMessage());
+    }
+    return new Upid(NODE, 1, 1, 1, type, id, user.toString());
+  }
+
+  private void call(String method, Map<String, String> parameters) {
+    assertThat(table.answer(Verb.POST, "/nodes/node1/" + method, parameters, this::run))
+        .asString()
+        .contains(":" + method + ":");
+  }
+
+  private final List<String> clusterLog = new CopyOnWriteArrayList<>();
+
+  private void boot() throws IOException {
+    boot(BootStart.HOLD);
+  }
+
+  private void boot(Duration hold) throws IOException {
+    Path run = dir.resolve("run/quorate");
+    new BootStart(
+            all,
+            run,
+            settings.locks(),
+            dir.resolve("pve/nodes/node1/config"),
+            clusterLog::add,
+            hold)
+        .schedule(new Scheduler(InstantSource.system()), this::run);
+  }
+
+  private List<Integer> running() throws IOException {
+    return guests.runningHere().stream().map(VmId::value).toList();
+  }
+
+  @Test
+  void aNodeIsEmptiedToWhoeverCanTakeEachGuest() throws Exception {
+    for (String node : List.of("node2", "node3", "node4")) {
+      Files.createDirectories(dir.resolve("pve/nodes/" + node + "/qemu-server"));
+      others.put(new NodeName(node), List.of());
+    }
+    others.put(new NodeName("node4"), List.of("bridge 'vmbr1' does not exist on this node"));
+    create(100);
+    create(101);
+    create(102);
+    create(103, "lock", "backup");
+    managed.add(new ServiceId("vm", "102"));
+    call("migrateall", Map.of("max-workers", "1"));
+    assertThat(guests.everywhere().values())
+        .extracting(NodeName::value)
+        .containsExactly("node2", "node3", "node1", "node1");
+    assertThat(asked).containsExactly("vm:102 to node2");
+    assertThat(log)
+        .anyMatch(line -> line.startsWith("WARN: VM 103 stays: VM 103 is locked (backup)"))
+        .contains("2 VMs are still here");
+    call("migrateall", Map.of("vms", "102,103", "target", "node4"));
+    assertThat(asked).contains("vm:102 to node4");
+  }
+
+  @Test
+  void afterABootThoseWithOnbootStartOnceInOrderAndOnlyWithQuorum() throws Exception {
+    create(100, "onboot", "1");
+    create(101, "onboot", "1", "startup", "order=1");
+    create(102);
+    create(103, "onboot", "1", "template", "1");
+    create(104, "onboot", "1");
+    managed.add(ServiceId.parse("vm:104"));
+    forgetLocks();
+    quorum = Quorum.State.MISSING;
+    boot();
+    await().atMost(LIMIT).until(() -> log.contains("waiting: no quorum"));
+    assertThat(running()).isEmpty();
+    quorum = Quorum.State.PRESENT;
+    await().atMost(LIMIT).until(() -> log.contains("startall ended"));
+    assertThat(running()).containsExactly(100, 101);
+    assertThat(log)
+        .containsSubsequence("VM 101: started", "VM 100: starting", "VM 100: started")
+        .noneMatch(line -> line.contains("WARN"));
+
+    guests.stop(new VmId(100), false, Progress.SILENT);
+    boot(); // the daemon only, not the host
+    assertThat(running()).containsExactly(101);
+    assertThat(dir.resolve("run/quorate/guests-at-boot")).hasContent("done");
+  }
+
+  /**
+   * Guests with onboot and a disk on 'nas', which is not mounted yet; the lower id starts later.
+   */
+  private void onLateStorage(int... vmids) throws Exception {
+    Files.createDirectories(dir.resolve("nas"));
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "dir: nas\n\tpath " + dir.resolve("nas") + "\n\tcontent images\n\tshared 1\n");
+    for (int vmid : vmids) {
+      create(vmid, "onboot", "1", "virtio0", "nas:0.001", "startup", "order=" + (200 - vmid));
+    }
+    Files.move(dir.resolve("nas"), dir.resolve("away"));
+  }
+
+  private void storageComesUp() throws IOException {
+    Files.move(dir.resolve("away"), dir.resolve("nas"));
+    await().atMost(LIMIT).until(() -> log.contains("startall ended"));
+  }
+
+  @Test
+  void guestsWaitForALateStorageAndStartInTheirOrder() throws Exception {
+    onLateStorage(100, 101);
+    create(102, "onboot", "1");
+    forgetLocks();
+    boot();
+    String held = "VM 102: waiting to start: VM 100 is before it in the start order";
+    await().atMost(LIMIT).until(() -> log.contains(held));
+    assertThat(running()).isEmpty();
+    assertThat(guests.bootQueue().reason(new VmId(100)).orElseThrow())
+        .startsWith("waiting to start: storage 'nas' is not available");
+    storageComesUp();
+    assertThat(log)
+        .containsSubsequence(
+            "VM 101: started",
+            "VM 100: starting",
+            "VM 100: started",
+            "VM 102: starting",
+            "VM 102: started")
+        .noneMatch(line -> line.contains("WARN"));
+    assertThat(clusterLog).hasSize(2).allMatch(line -> line.contains("storage 'nas'"));
+  }
+
+  @Test
+  void aHookScriptThatProvidesTheStorageIsRunOnce() throws Exception {
+    onLateStorage(100);
+    Path script = Files.createDirectories(dir.resolve("own/snippets")).resolve("hook");
+    Files.writeString(
+        script, "#!/bin/sh\n[ $2 != pre-start ] || mv %s/away %s/nas\n".formatted(dir, dir));
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "\ndir: own\n\tpath " + dir.resolve("own") + "\n\tcontent snippets\n",
+        StandardOpenOption.APPEND);
+    guests.set(
+        new VmId(100),
+        ConfigChange.set(Map.of("hookscript", "own:snippets/hook")),
+        Progress.SILENT);
+    forgetLocks();
+    boot();
+    await().atMost(LIMIT).until(() -> log.contains("startall ended"));
+    assertThat(running()).containsExactly(100);
+  }
+
+  @Test
+  void aWaitingGuestDoesNotHoldTheOthersBackForGood() throws Exception {
+    onLateStorage(100);
+    create(101, "onboot", "1");
+    forgetLocks();
+    boot(Duration.ZERO);
+    await().atMost(LIMIT).until(() -> log.contains("VM 101: started"));
+    storageComesUp();
+    assertThat(running()).containsExactly(100, 101);
+  }
+
+  @Test
+  void whatSomebodyDidToAWaitingGuestStands() throws Exception {
+    onLateStorage(100, 101, 102, 103, 104, 105);
+    Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server"));
+    forgetLocks();
+    boot();
+    await().atMost(LIMIT).until(() -> clusterLog.size() == 6);
+    guests.stop(new VmId(100), false, Progress.SILENT);
+    guests.shutdown(new VmId(101), Duration.ZERO, false, false, Progress.SILENT);
+    guests.handOver(new VmId(102), new NodeName("node2"), false, Progress.SILENT);
+    Files.move(
+        dir.resolve("pve/nodes/node2/qemu-server/102.conf"),
+        dir.resolve("pve/nodes/node1/qemu-server/102.conf"));
+    guests.set(new VmId(103), ConfigChange.set(Map.of("onboot", "0")), Progress.SILENT);
+    await().atMost(LIMIT).until(() -> guests.bootQueue().reason(new VmId(103)).isEmpty());
+    assertThatThrownBy(() -> guests.start(new VmId(104), false, Progress.SILENT))
+        .hasMessageContaining("nas");
+    storageComesUp();
+    assertThat(running()).containsExactly(104, 105);
+  }
+
+  @Test
+  void aRestartedDaemonGoesOnWithTheQueue() throws Exception {
+    onLateStorage(100);
+    create(101, "onboot", "1");
+    Files.createDirectories(dir.resolve("run/quorate"));
+    Files.writeString(dir.resolve("run/quorate/guests-at-boot"), "queued");
+    guests.bootQueue().put(new VmId(100), "waiting for quorum");
+    assertThat(guests.bootQueue().markReported(new VmId(100))).isTrue();
+    boot();
+    await().atMost(LIMIT).until(() -> log.toString().contains("VM 100: waiting to start"));
+    storageComesUp();
+    assertThat(running()).containsExactly(100);
+    assertThat(clusterLog).isEmpty();
+  }
+
+  /** The host has just booted: nothing has worked on a guest yet. */
+  private void forgetLocks() throws IOException {
+    for (VmId vmid : guests.local()) {
+      Files.deleteIfExists(settings.locks().resolve(vmid + ".lock"));
+    }
+  }
+
+  @Test
+  void aDaemonThatTakesOverFromOneWithoutMarksStartsNothing() throws Exception {
+    create(100, "onboot", "1");
+    boot();
+    assertThat(dir.resolve("run/quorate/guests-at-boot")).hasContent("done");
+    assertThat(log).isEmpty();
+  }
+
+  @Test
+  void theHostsEndShutsDownInReverseAndEndsByForceOnlyWhatIsLate() throws Exception {
+    create(100, "startup", "order=1,down=1");
+    create(101, "startup", "down=1");
+    create(102, "startup", "order=1,down=0");
+    create(103);
+    call("startall", Map.of("force", "1"));
+    assertThat(running()).containsExactly(100, 101, 102, 103);
+    managed.add(ServiceId.parse("vm:103"));
+    quorum = Quorum.State.MISSING; // stopping stays possible
+    log.clear();
+
+    call("stopall", Map.of());
+    assertThat(running()).containsExactly(103);
+    assertThat(log)
+        .contains("VM 103 is left to HA and its shutdown policy")
+        .containsSubsequence(
+            "VM 101: power button pressed, it has 1 s",
+            "WARN: VM 101 did not shut down within 1 s: ended by force",
+            "VM 102: power button pressed, it has 0 s")
+        .contains("VM 100: power button pressed, it has 1 s", "stopall ended");
+  }
+
+  @Test
+  void aHostWithoutItsHaDaemonShutsDownHaGuestsTooAndReportsAForcedStop() throws Exception {
+    create(100, "startup", "down=0");
+    call("startall", Map.of("force", "1"));
+    managed.add(ServiceId.parse("vm:100"));
+    HaAbsence absence =
+        new HaAbsence(argv -> argv.contains("is-active") ? "failed\n" : "stopping\n");
+    table =
+        new MethodTable(
+            List.of(
+                new BulkMethods(
+                    new BulkActions(guests, new HaBulkControl(new Ha(), absence), () -> ""))));
+
+    call("stopall", Map.of());
+    assertThat(running()).isEmpty();
+    assertThat(asked).isEmpty();
+    assertThat(log).contains("WARN: VM 100 did not shut down within 0 s: ended by force");
+  }
+
+  @Test
+  void namedGuestsOfHaAreAskedOfHa() throws Exception {
+    create(100);
+    create(101);
+    managed.add(ServiceId.parse("vm:100"));
+    call("startall", Map.of("vms", "100,101,999", "force", "1"));
+    assertThat(asked).containsExactly("vm:100 STARTED");
+    assertThat(running()).containsExactly(101);
+    assertThat(log).contains("WARN: VM 999 is not on this node");
+    call("suspendall", Map.of("vms", "100,101", "to-disk", "0"));
+    assertThat(log)
+        .contains("VM 100 does not run on this node", "VM 101: its processors are stopped");
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "dir: local\n\tpath " + dir.resolve("local") + "\n\tcontent images\n");
+    call("suspendall", Map.of("statestorage", "local"));
+    assertThat(running()).isEmpty();
+    assertThat(guests.isAsleep(new VmId(101))).isTrue();
+  }
+
+  @Test
+  void badInputAndAMissingQuorumAreRefusedBeforeATaskBegins() throws Exception {
+    create(100, "onboot", "1");
+    assertThatThrownBy(() -> call("stopall", Map.of("vms", "100,web")))
+        .isInstanceOf(ApiException.class);
+    assertThatThrownBy(() -> call("stopall", Map.of("vms", " "))).isInstanceOf(ApiException.class);
+    quorum = Quorum.State.MISSING;
+    assertThatThrownBy(() -> call("startall", Map.of()))
+        .hasMessageContaining("guests are not started: no quorum");
+    assertThat(log).isEmpty();
+  }
+}

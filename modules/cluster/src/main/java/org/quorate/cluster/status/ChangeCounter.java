@@ -1,0 +1,51 @@
+package org.quorate.cluster.status;
+
+import java.time.Duration;
+import org.quorate.clusterfs.client.ClusterEvent;
+
+/**
+ * Counts the changes of the cluster's configuration and membership, and lets callers wait for one.
+ */
+public final class ChangeCounter {
+  /** Renewed all the time by those who hold them. */
+  private static final String LOCKS = "priv/";
+
+  private final Object lock = new Object();
+
+  /** Counts the changes, from a number on that no earlier process of this node came to. */
+  private long last;
+
+  /**
+   * @param first higher than at the start before
+   */
+  public ChangeCounter(long first) {
+    last = first;
+  }
+
+  /** To be called with every event of the watch stream. */
+  public void see(ClusterEvent event) {
+    if (event instanceof ClusterEvent.Changed(String path, long version)
+        && path.startsWith(LOCKS)) {
+      return;
+    }
+    synchronized (lock) {
+      last++;
+      lock.notifyAll();
+    }
+  }
+
+  /**
+   * Waits until the count differs from {@code known} or the timeout ends, and returns the count.
+   */
+  public long await(long known, Duration timeout) throws InterruptedException {
+    long until = System.nanoTime() + timeout.toNanos();
+    synchronized (lock) {
+      long left = timeout.toMillis();
+      while (last == known && left > 0) {
+        lock.wait(left);
+        left = Duration.ofNanos(until - System.nanoTime()).toMillis();
+      }
+      return last;
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package org.quorate.cluster.status;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.quorate.cluster.status.GuestConfigs.Guest;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.GuestConfig;
+import org.quorate.model.io.ReadLimit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The rows of /cluster/resources: configuration from /etc/pve, figures as the nodes publish them.
+ */
+public final class ClusterResources {
+  private static final List<String> FIGURES =
+      List.of(
+          "cpu", "mem", "disk", "uptime", "netin", "netout", "diskread", "diskwrite", "memhost");
+
+  private static final Map<String, Object> UNKNOWN = Map.of("status", "unknown");
+
+  /** A resource pool and the IDs of its guests. */
+  public record Pool(String name, Set<String> guests) {}
+
+  private final ClusterView cluster;
+  private final PublishedStatus published;
+  private final GuestConfigs guests;
+  private final Path managerStatus;
+  private final Supplier<List<Pool>> pools;
+
+  /** Of the last look; replaced by each. */
+  private volatile GuestRowCache known = new GuestRowCache();
+
+  public ClusterResources(ClusterView cluster, Path etcPve) {
+    this(cluster, new GuestConfigs(etcPve), List::of);
+  }
+
+  public ClusterResources(ClusterView cluster, GuestConfigs guests, Supplier<List<Pool>> pools) {
+    this.pools = pools;
+    this.cluster = cluster;
+    this.published = new PublishedStatus(cluster);
+    this.guests = guests;
+    this.managerStatus = guests.etcPve().resolve("ha/manager_status");
+  }
+
+  public List<Map<String, Object>> guestRows() {
+    Map<NodeName, Map<String, Map<String, Object>>> states = new HashMap<>();
+    Map<String, String> haStates = haStates();
+    Set<NodeName> online = online();
+    Map<String, String> poolOf = new HashMap<>();
+    for (Pool pool : pools.get()) {
+      pool.guests().forEach(id -> poolOf.put(id, pool.name()));
+    }
+    GuestRowCache rows = new GuestRowCache(known);
+    List<Map<String, Object>> out = new ArrayList<>();
+    for (Guest guest : guests.all()) {
+      String id = guest.id().toString();
+      Map<String, Object> state =
+          !online.contains(guest.node())
+              ? UNKNOWN
+              : states
+                  .computeIfAbsent(guest.node(), published::states)
+                  .getOrDefault(id, Map.of("status", silent(guest)));
+      String haState = haStates.get(guest.type().serviceType() + ":" + id);
+      String pool = poolOf.get(id);
+      out.add(
+          guest.type() == GuestType.VM
+              ? rows.row(guest, state, haState, pool, () -> guestRow(guest, state, haState, pool))
+              : guestRow(guest, state, haState, pool));
+    }
+    known = rows;
+    return out;
+  }
+
+  /** A node tells of its VMs; its containers are run by others. */
+  private static String silent(Guest guest) {
+    return guest.type() == GuestType.VM ? "stopped" : "unknown";
+  }
+
+  /** A container without a limit has all processors of its node. */
+  private Object cores(Guest guest) {
+    long limit = guest.config().containerCores();
+    return guest.type() == GuestType.VM
+        ? guest.config().vmCores()
+        : limit > 0 ? limit : published.node(guest.node()).getOrDefault("maxcpu", 0);
+  }
+
+  private Map<String, Object> guestRow(
+      Guest guest, Map<String, Object> state, @Nullable String haState, @Nullable String pool) {
+    GuestConfig config = guest.config();
+    Map<String, Object> out = new LinkedHashMap<>();
+    out.put("id", guest.type().apiName() + "/" + guest.id());
+    out.put("type", guest.type().apiName());
+    out.put("vmid", guest.id().value());
+    out.put("node", guest.node().value());
+    out.put("name", guest.name());
+    out.put("status", state.getOrDefault("status", "stopped"));
+    for (String key : List.of(GuestState.QMP_STATUS, GuestState.REASON)) {
+      if (state.containsKey(key)) {
+        out.put(key, state.get(key));
+      }
+    }
+    out.put("template", config.isTemplate() ? 1 : 0);
+    out.put("maxcpu", cores(guest));
+    out.put("maxmem", config.memoryBytes());
+    out.put("maxdisk", 0);
+    for (String figure : FIGURES) {
+      out.put(figure, state.getOrDefault(figure, 0));
+    }
+    for (String text : List.of("lock", "tags")) {
+      String value = config.get(text, "");
+      if (!value.isEmpty()) {
+        out.put(text, value);
+      }
+    }
+    if (haState != null) {
+      out.put("hastate", haState.equals("started") ? startedOrNot(out) : haState);
+    }
+    if (pool != null) {
+      out.put("pool", pool);
+    }
+    return out;
+  }
+
+  public List<Map<String, Object>> poolRows() {
+    return pools.get().stream()
+        .map(
+            pool ->
+                Map.<String, Object>of(
+                    "id", "/pool/" + pool.name(), "type", "pool", "pool", pool.name()))
+        .toList();
+  }
+
+  /** The node, its guests and its storages. */
+  public List<Map<String, Object>> of(NodeName node) {
+    return Stream.of(nodeRows(), guestRows(), storageRows())
+        .flatMap(List::stream)
+        .filter(row -> node.value().equals(row.get("node")))
+        .toList();
+  }
+
+  public List<Map<String, Object>> nodeRows() {
+    List<Map<String, Object>> out = new ArrayList<>();
+    for (ClusterNode node : cluster.info().nodes()) {
+      Map<String, Object> row = new LinkedHashMap<>();
+      row.put("id", "node/" + node.name());
+      row.put("type", "node");
+      row.put("node", node.name().value());
+      boolean online = isOnline(cluster.info(), node);
+      row.put("status", online ? "online" : "offline");
+      row.put("level", "");
+      if (online) {
+        row.putAll(published.node(node.name()));
+      }
+      out.add(row);
+    }
+    return out;
+  }
+
+  /** Every node's view of its storages; a lost node's are gone with it. */
+  public List<Map<String, Object>> storageRows() {
+    return online().stream().sorted().flatMap(node -> published.storages(node).stream()).toList();
+  }
+
+  /** A node that is not in the membership is not there, whatever it last published. */
+  public static boolean isOnline(ClusterInfo info, ClusterNode node) {
+    return node.member() || node.name().equals(info.node());
+  }
+
+  /** The HA manager's record says {@code started} also of a guest that is only meant to run. */
+  private static String startedOrNot(Map<String, Object> row) {
+    return switch (String.valueOf(row.get("status"))) {
+      case "running" ->
+          row.getOrDefault(GuestState.QMP_STATUS, "running").equals("running")
+              ? "started"
+              : "paused";
+      case "stopped" -> "waiting";
+      default -> "unknown";
+    };
+  }
+
+  private Set<NodeName> online() {
+    ClusterInfo info = cluster.info();
+    return info.nodes().stream()
+        .filter(node -> isOnline(info, node))
+        .map(ClusterNode::name)
+        .collect(Collectors.toSet());
+  }
+
+  private Map<String, String> haStates() {
+    Map<String, String> out = new HashMap<>();
+    try {
+      if (JsonMapper.shared().readValue(ReadLimit.DEFAULT.readString(managerStatus), Object.class)
+              instanceof Map<?, ?> status
+          && status.get("service_status") instanceof Map<?, ?> services) {
+        services.forEach(
+            (id, service) -> {
+              if (service instanceof Map<?, ?> map && map.get("state") instanceof String state) {
+                out.put(String.valueOf(id), state);
+              }
+            });
+      }
+    } catch (IOException | JacksonException noManagerYet) {
+      // No HA manager has written its status: no guest has an HA state.
+    }
+    return out;
+  }
+}

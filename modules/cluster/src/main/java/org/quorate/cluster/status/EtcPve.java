@@ -1,0 +1,19 @@
+package org.quorate.cluster.status;
+
+import java.io.IOException;
+import org.quorate.model.Refused;
+
+/** What to say while the configuration cannot be read. */
+public final class EtcPve {
+  private EtcPve() {}
+
+  /** The mount is dead or absent, as while quorate-clusterfs restarts: a client may try again. */
+  public static Refused unavailable(IOException cause) {
+    return new Refused(
+        "/etc/pve cannot be read ("
+            + cause.getMessage()
+            + "): quorate-clusterfs is starting or stopped, try again or see"
+            + " 'systemctl status quorate-clusterfs'",
+        cause);
+  }
+}

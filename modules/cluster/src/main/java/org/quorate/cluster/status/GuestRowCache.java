@@ -1,0 +1,57 @@
+package org.quorate.cluster.status;
+
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.cluster.status.GuestConfigs.Guest;
+
+/**
+ * The guests' rows as they were made last: of thousands only a few change from one look to the
+ * next.
+ */
+final class GuestRowCache {
+  /**
+   * What a row is made of.
+   *
+   * @param state as the guest's node tells it
+   */
+  record Made(
+      Map<String, Object> state, @Nullable String haState, @Nullable String pool, GuestRow row) {
+    private boolean isOf(
+        Map<String, Object> nowState, @Nullable String nowHaState, @Nullable String nowPool) {
+      return Objects.equals(haState, nowHaState)
+          && Objects.equals(pool, nowPool)
+          && state.equals(nowState);
+    }
+  }
+
+  private final Map<Guest, Made> before;
+
+  /** By the very object: as long as a guest's file does not change it stays the same. */
+  private final Map<Guest, Made> now = new IdentityHashMap<>();
+
+  GuestRowCache() {
+    before = Map.of();
+  }
+
+  /** Begins a new look. */
+  GuestRowCache(GuestRowCache last) {
+    before = last.now;
+  }
+
+  GuestRow row(
+      Guest guest,
+      Map<String, Object> state,
+      @Nullable String haState,
+      @Nullable String pool,
+      Supplier<Map<String, Object>> make) {
+    Made made = before.get(guest);
+    if (made == null || !made.isOf(state, haState, pool)) {
+      made = new Made(state, haState, pool, new GuestRow(make.get()));
+    }
+    now.put(guest, made);
+    return made.row();
+  }
+}

@@ -1,0 +1,17 @@
+package org.quorate.cluster.status;
+
+import java.util.Map;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.model.VmId;
+
+/** The guests of this node as they are now. */
+@FunctionalInterface
+public interface GuestStates {
+  /**
+   * Those that are not simply stopped.
+   *
+   * @return {@code status}, and what is known of {@code cpu} (fraction of its cores), {@code mem}
+   *     (bytes), {@code uptime} (seconds), and the keys of {@link GuestState}
+   */
+  Map<VmId, Map<String, Object>> now();
+}

@@ -1,0 +1,131 @@
+package org.quorate.cluster.status;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.model.VmId;
+import org.quorate.operations.schedule.Job;
+import org.quorate.operations.schedule.Scheduler;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Tells the other nodes every few seconds, and at each change, how this one is. */
+public final class StatusPublisher {
+  /** Half of Proxmox VE's period: lists follow a guest that ended by itself within this. */
+  public static final Duration PERIOD = Duration.ofSeconds(5);
+
+  /** Changes come in bursts; one message tells of all of them. */
+  private static final Duration SETTLE = Duration.ofMillis(50);
+
+  /** Of the 32 KiB that the cluster's status store takes. */
+  private static final int MAX_BYTES = 30_000;
+
+  private static final List<Set<String>> LESS =
+      List.of(
+          Set.of("status", "cpu", "mem", "uptime", GuestState.QMP_STATUS, GuestState.REASON),
+          Set.of("status", GuestState.QMP_STATUS, GuestState.REASON),
+          Set.of("status", GuestState.QMP_STATUS),
+          Set.of("status"));
+
+  private static final JsonMapper JSON = JsonMapper.shared();
+
+  /** What is told. */
+  public record Sources(
+      Supplier<Map<String, Object>> node,
+      GuestStates guests,
+      Supplier<List<Map<String, Object>>> storages,
+      Supplier<List<Map<String, Object>>> tasks) {}
+
+  private final ClusterFsClient client;
+  private final Sources sources;
+
+  /** Set by {@link #wake}; reset when the burst of changes has settled. */
+  private final AtomicBoolean changed = new AtomicBoolean(true);
+
+  private final Map<String, byte[]> told = new HashMap<>();
+  private final Job job;
+
+  /** Starts publishing; it ends when the scheduler is closed. */
+  public StatusPublisher(Scheduler scheduler, ClusterFsClient client, Sources sources) {
+    this.client = client;
+    this.sources = sources;
+    job = scheduler.every("status-publisher", PERIOD, this::publish);
+  }
+
+  /** Something changed: tell it now. */
+  public void wake() {
+    if (!changed.getAndSet(true)) {
+      job.wake();
+    }
+  }
+
+  /** The daemon behind the client was restarted and knows nothing of us. */
+  public void republish() {
+    synchronized (told) {
+      told.clear();
+    }
+    wake();
+  }
+
+  private void publish() throws IOException, InterruptedException {
+    if (changed.get()) {
+      Thread.sleep(SETTLE);
+      changed.set(false);
+    }
+    // All is read first: its history is kept while there is nobody to tell.
+    Map<String, byte[]> state = new LinkedHashMap<>();
+    Map<VmId, Map<String, Object>> guests = sources.guests().now();
+    state.put(PublishedStatus.GUESTS, guests(guests, false));
+    state.put(PublishedStatus.WAITING, guests(guests, true));
+    state.put(PublishedStatus.TASKS, JSON.writeValueAsBytes(sources.tasks().get()));
+    state.put(PublishedStatus.STORAGES, JSON.writeValueAsBytes(sources.storages().get()));
+    state.put(PublishedStatus.NODE, JSON.writeValueAsBytes(sources.node().get()));
+    for (Map.Entry<String, byte[]> one : state.entrySet()) {
+      tell(one.getKey(), one.getValue());
+    }
+  }
+
+  private static byte[] guests(Map<VmId, Map<String, Object>> guests, boolean stopped) {
+    Map<String, Map<String, Object>> out = new TreeMap<>();
+    guests.forEach((id, state) -> out.put(id.toString(), state));
+    out.values().removeIf(state -> "stopped".equals(state.get("status")) != stopped);
+    byte[] json = JSON.writeValueAsBytes(out);
+    // The more guests there are, the less is told of each.
+    for (Set<String> told : LESS) {
+      if (json.length > MAX_BYTES) {
+        out.replaceAll((id, state) -> only(told, state));
+        json = JSON.writeValueAsBytes(out);
+      }
+    }
+    return json;
+  }
+
+  private static Map<String, Object> only(Set<String> told, Map<String, Object> state) {
+    Map<String, Object> out = new LinkedHashMap<>(state);
+    out.keySet().retainAll(told);
+    return out;
+  }
+
+  private void tell(String key, byte[] value) throws IOException {
+    synchronized (told) {
+      byte[] last = told.get(key);
+      if (last != null && Arrays.equals(last, value)) {
+        return;
+      }
+    }
+    client.statusSet(key, value);
+    synchronized (told) {
+      told.put(key, value);
+    }
+  }
+}

@@ -1,0 +1,3 @@
+/** The status that each node publishes, and the cluster-wide resource lists built from it. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.cluster.status;

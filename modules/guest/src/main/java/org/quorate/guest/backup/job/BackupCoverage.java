@@ -1,0 +1,70 @@
+package org.quorate.guest.backup.job;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.quorate.guest.config.Drive;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Section;
+
+/** Which guests and disks the backup jobs cover. */
+public final class BackupCoverage {
+  private final BackupJobList jobs;
+  private final Function<String, List<VmId>> pools;
+
+  /**
+   * @param pools the guests of a pool
+   */
+  public BackupCoverage(BackupJobList jobs, Function<String, List<VmId>> pools) {
+    this.jobs = jobs;
+    this.pools = pools;
+  }
+
+  /**
+   * Whether a job selects the guest and can run on its node.
+   *
+   * @param defaults this node's, which stand in for those of the guest's node
+   */
+  public boolean isCovered(VmId vmid, NodeName node, BackupDefaults defaults) {
+    return jobs.all().stream()
+        .anyMatch(job -> selects(job, vmid, node) && canRun(job, node, defaults));
+  }
+
+  private boolean canRun(Section job, NodeName node, BackupDefaults defaults) {
+    try {
+      return jobs.target(BackupJobList.runnable(job, defaults)).refusal(node).isEmpty();
+    } catch (InvalidInput cannot) {
+      return false;
+    }
+  }
+
+  /** Whether the job selects the guest. */
+  public boolean selects(Section job, VmId vmid, NodeName node) {
+    try {
+      BackupRequest request = BackupRequest.of(job.properties());
+      boolean here = job.get("node").map(node.value()::equals).orElse(true);
+      boolean meant =
+          !request.guests().isEmpty()
+              ? request.guests().contains(vmid)
+              : request.pool().isEmpty() || pools.apply(request.pool()).contains(vmid);
+      return here && meant && !request.exclude().contains(vmid);
+    } catch (InvalidInput broken) {
+      return false;
+    }
+  }
+
+  /** Why backups leave out the drive; empty if they include it. */
+  public static Optional<String> exclusion(Drive drive) {
+    if (drive.cdrom()) {
+      return Optional.of("a CD is not saved");
+    }
+    if (drive.volume().isEmpty()) {
+      return Optional.of("it lies on no storage");
+    }
+    return drive.properties().flag("backup", true)
+        ? Optional.empty()
+        : Optional.of("it has backup=0");
+  }
+}

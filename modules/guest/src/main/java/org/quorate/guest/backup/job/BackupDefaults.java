@@ -1,0 +1,87 @@
+package org.quorate.guest.backup.job;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * A node's defaults for backups, from lines {@code OPTION: value} in /etc/vzdump.conf (vzdump(1)).
+ * A line that cannot be used is skipped with a warning, so that it stops no backup.
+ *
+ * @param warnings one for each such line
+ */
+public record BackupDefaults(Map<String, String> options, List<String> warnings) {
+  public static final BackupDefaults NONE = new BackupDefaults(Map.of(), List.of());
+
+  /** Which guests are saved, and into which directory, is never a default here. */
+  private static final Set<String> NOT_DEFAULTS =
+      Set.of("all", "dumpdir", "exclude", "node", "pool", "stdout", "vmid");
+
+  /** Reads the defaults again for each backup. */
+  @FunctionalInterface
+  public interface Source {
+    BackupDefaults read() throws IOException;
+  }
+
+  /** The file need not exist. */
+  public static Source in(Path file) {
+    return () -> {
+      try {
+        return parse(file.toString(), FileText.of(ReadLimit.DEFAULT.readBytes(file)).text());
+      } catch (NoSuchFileException absent) {
+        return NONE;
+      }
+    };
+  }
+
+  private static BackupDefaults parse(String file, String text) {
+    Map<String, String> options = new HashMap<>();
+    List<String> warnings = new ArrayList<>();
+    List<String> lines = text.lines().map(String::strip).toList();
+    for (int i = 0; i < lines.size(); i++) {
+      if (lines.get(i).isEmpty() || lines.get(i).startsWith("#")) {
+        continue;
+      }
+      String[] parts = lines.get(i).split("\\s*:\\s*", 2);
+      try {
+        requireUsable(parts);
+        options.put(parts[0], parts[1]);
+      } catch (InvalidInput unusable) {
+        warnings.add(file + " line " + (i + 1) + " has no effect: " + unusable.getMessage());
+        if (BackupRequest.RETENTION.contains(parts[0])) {
+          // The storage's rules could remove backups that this line was meant to keep.
+          options.put("prune-backups", "keep-all=1");
+        }
+      }
+    }
+    return new BackupDefaults(Map.copyOf(options), List.copyOf(warnings));
+  }
+
+  private static void requireUsable(String[] parts) {
+    if (parts.length < 2) {
+      throw new InvalidInput("expected 'OPTION: value'");
+    }
+    if (NOT_DEFAULTS.contains(parts[0])) {
+      throw new InvalidInput("'" + parts[0] + "' is not supported as a default");
+    }
+    var valid = BackupRequest.of(Map.of("all", "1", parts[0], parts[1]));
+  }
+
+  /** The options of a call or a job, completed by the defaults. */
+  Map<String, String> under(Map<String, String> given) {
+    Map<String, String> all = new HashMap<>(options);
+    if (BackupRequest.RETENTION.stream().anyMatch(given::containsKey)) {
+      all.keySet().removeAll(BackupRequest.RETENTION);
+    }
+    all.putAll(given);
+    return all;
+  }
+}

@@ -1,0 +1,121 @@
+package org.quorate.guest.backup.job;
+
+import java.io.IOException;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
+import org.quorate.operations.schedule.JobSchedule;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+
+/** The cluster's backup jobs, from {@code jobs.cfg} and {@code vzdump.cron}, and which can run. */
+public final class BackupJobList {
+  private static final String FILE = "jobs.cfg";
+
+  private final List<Section> configured;
+  private final CronJobs cron;
+  private final StorageConfig storages;
+
+  private BackupJobList(Tree tree) throws IOException {
+    configured =
+        SectionConfig.parse(tree.read(FILE).orElse("")).sections().stream()
+            .filter(job -> job.type().equals(BackupJobs.TYPE))
+            .toList();
+    cron = CronJobs.parse(tree.file(CronJobs.FILE).map(file -> file.text()).orElse(""));
+    storages =
+        tree.file(StorageConfig.PATH).map(StorageConfig::parse).orElseGet(StorageConfig::absent);
+  }
+
+  public static BackupJobList read(SectionFile jobs) throws IOException {
+    return new BackupJobList(jobs.tree());
+  }
+
+  /** The jobs that cannot run, and the options without effect that somebody may rely on. */
+  public static List<FileNotice> notices(Tree tree) throws IOException {
+    BackupJobList list = new BackupJobList(tree);
+    List<FileNotice> notices = new ArrayList<>(list.cron.notices());
+    for (Section job : list.configured) {
+      list.problems(job).forEach(problem -> notices.add(job.notice(FILE, problem)));
+    }
+    for (Section job : list.cron.jobs()) {
+      list.problems(job)
+          .forEach(text -> notices.add(new FileNotice(CronJobs.FILE, CronJobs.line(job), text)));
+    }
+    return notices;
+  }
+
+  private List<String> problems(Section job) {
+    if (Flag.isOff(job.get("enabled").orElse(""))) {
+      return List.of();
+    }
+    List<String> problems = new ArrayList<>();
+    try {
+      BackupRequest request = runnable(job, BackupDefaults.NONE);
+      if (job.get("storage").isPresent()) { // otherwise each node's vzdump.conf decides
+        var usable = target(request);
+      }
+    } catch (InvalidInput cannot) {
+      problems.add("backup job '" + job.id() + "' cannot run: " + cannot.getMessage());
+    }
+    IgnoredOption.among(job.properties().keySet()).stream()
+        .filter(IgnoredOption::important)
+        .forEach(option -> problems.add("backup job '" + job.id() + "': " + option.text()));
+    return problems;
+  }
+
+  public List<Section> all() {
+    List<Section> all = new ArrayList<>(configured);
+    all.addAll(cron.jobs());
+    return all;
+  }
+
+  public Section job(String id) {
+    return all().stream()
+        .filter(job -> job.id().equals(id))
+        .findFirst()
+        .orElseThrow(() -> new Refused("No such job '" + id + "'"));
+  }
+
+  /** As {@link #job}, for a job that is to be changed or removed. */
+  Section editable(String id) {
+    Section job = job(id);
+    if (!configured.contains(job)) {
+      throw new Refused(
+          "cannot change job '"
+              + id
+              + "': it is line "
+              + CronJobs.line(job)
+              + " of /etc/pve/vzdump.cron. Edit that file");
+    }
+    return job;
+  }
+
+  /**
+   * What a job does when it runs.
+   *
+   * @throws InvalidInput when it is disabled, never comes due, or has an invalid option
+   */
+  static BackupRequest runnable(Section job, BackupDefaults defaults) {
+    if (!JobSchedule.isEnabled(job)) {
+      throw new InvalidInput("'enabled' is not 1");
+    }
+    if (JobSchedule.next(job, LocalDateTime.now(ZoneId.systemDefault())).isEmpty()) {
+      throw new InvalidInput("its schedule is invalid or has no future run");
+    }
+    return BackupRequest.of(job.properties(), defaults);
+  }
+
+  /** As {@link BackupRequest#target}, with the cluster's storages. */
+  StorageDefinition target(BackupRequest request) {
+    return request.target(storages);
+  }
+}

@@ -1,0 +1,111 @@
+package org.quorate.guest.backup.job;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.List;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Section;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.operations.schedule.JobSchedule;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.Tasks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the backup jobs when they come due, each node for its own guests. */
+public final class BackupJobs {
+  static final String TYPE = "vzdump";
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
+  private final SectionFile file;
+  private final BackupRunner backups;
+  private final Guests guests;
+  private final NodeName node;
+  private final InstantSource clock;
+
+  public BackupJobs(
+      SectionFile file, BackupRunner backups, Guests guests, NodeName node, InstantSource clock) {
+    this.file = file;
+    this.backups = backups;
+    this.guests = guests;
+    this.node = node;
+    this.clock = clock;
+  }
+
+  /** Looks after them until interrupted. */
+  public void watch(Scheduler scheduler, Tasks tasks) {
+    JobSchedule.watch(scheduler, "backup-jobs", now(), seen -> look(seen, tasks));
+  }
+
+  private LocalDateTime now() {
+    return LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
+  }
+
+  /**
+   * Starts the jobs that came due since the last look.
+   *
+   * @return from when on the next look goes; jobs that could not be started are tried again
+   */
+  public LocalDateTime look(LocalDateTime seen, Tasks tasks) {
+    LocalDateTime now = now();
+    // Without quorum /etc/pve may be gone, and its jobs with it.
+    if (!guests.isQuorate()) {
+      return seen;
+    }
+    try {
+      start(due(seen, now), tasks);
+      return now;
+    } catch (IOException | RuntimeException again) {
+      LOG.warn("backup jobs wait: {}", again.getMessage());
+      return seen;
+    }
+  }
+
+  /** The jobs that came due between two looks. */
+  public List<Section> due(LocalDateTime seen, LocalDateTime now) throws IOException {
+    return JobSchedule.due(BackupJobList.read(file).all(), TYPE, seen, now).stream()
+        .filter(this::isHere)
+        .toList();
+  }
+
+  private boolean isHere(Section job) {
+    return job.get("node").map(node.value()::equals).orElse(true);
+  }
+
+  private void start(List<Section> due, Tasks tasks) {
+    if (due.isEmpty()) {
+      return;
+    }
+    // One after the other: they share the node's disks and its way to the storage.
+    var started =
+        tasks.start(
+            TYPE,
+            "",
+            UserId.ROOT,
+            log -> {
+              IOException failed = null;
+              for (Section job : due) {
+                log.line("INFO: job '" + job.id() + "'");
+                try {
+                  BackupRequest request = BackupRequest.of(job.properties(), backups.defaults());
+                  List<VmId> chosen = backups.here(request);
+                  backups.run(request, chosen, backup -> true, log);
+                } catch (IOException | InvalidInput | Refused reason) {
+                  log.line("ERROR: job '" + job.id() + "': " + reason.getMessage());
+                  failed = new IOException(reason.getMessage(), reason);
+                }
+              }
+              if (failed != null) {
+                throw failed;
+              }
+            });
+    LOG.info("backup jobs run as {}", started);
+  }
+}

@@ -1,0 +1,185 @@
+package org.quorate.guest.backup.job;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.storage.Content;
+import org.quorate.storage.Retention;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+
+/**
+ * What vzdump is told, by a caller or by a job of {@code jobs.cfg} (vzdump(1)).
+ *
+ * @param guests empty for {@code all}, or for those of the pool
+ * @param pool whose guests are saved; empty for none
+ * @param retention what stays afterwards; empty for the storage's own rules
+ * @param notes with {@code {{vmid}}} and others in it
+ * @param warnings about settings without effect that somebody may rely on
+ * @param remarks about other settings without effect
+ */
+public record BackupRequest(
+    List<VmId> guests,
+    String pool,
+    List<VmId> exclude,
+    StorageId storage,
+    boolean stopped,
+    String compression,
+    long bytesPerSecond,
+    Optional<Retention> retention,
+    boolean prune,
+    String notes,
+    boolean kept,
+    Duration stopWait,
+    List<String> warnings,
+    List<String> remarks) {
+  /** The storage that every node has. */
+  private static final String DEFAULT_STORAGE = "local";
+
+  private static final int KIB = 1024;
+
+  /** The default of {@code stopwait} (vzdump(1)). */
+  private static final String STOP_WAIT_MINUTES = "10";
+
+  /** A year is as good as forever, and still fits a count of nanoseconds. */
+  private static final long MAX_STOP_WAIT_MINUTES = 365 * 24 * 60;
+
+  /** The options that state a retention; {@code maxfiles} is the older one. */
+  public static final Set<String> RETENTION = Set.of("prune-backups", "maxfiles");
+
+  /** As {@link #of(Map, BackupDefaults)}, without a node's defaults. */
+  public static BackupRequest of(Map<String, String> options) {
+    return of(options, BackupDefaults.NONE);
+  }
+
+  /**
+   * Reads the options of a call or a job.
+   *
+   * @throws InvalidInput naming the one that is wrong
+   */
+  public static BackupRequest of(Map<String, String> given, BackupDefaults defaults) {
+    Map<String, String> options = defaults.under(given);
+    if (options.containsKey("dumpdir") || isSet(options, "stdout", false)) {
+      throw new InvalidInput(
+          (options.containsKey("dumpdir") ? "dumpdir" : "stdout")
+              + ": backups go to a storage: give --storage, see 'pvesm status'");
+    }
+    List<VmId> guests = ids(options.getOrDefault("vmid", ""));
+    List<VmId> exclude = ids(options.getOrDefault("exclude", ""));
+    String pool = options.getOrDefault("pool", "");
+    // vzdump(1): exclude assumes all.
+    if (guests.isEmpty() && pool.isEmpty() && exclude.isEmpty() && !isSet(options, "all", false)) {
+      throw new InvalidInput("say which guests: their numbers, --all 1 or --pool NAME");
+    }
+    List<String> warnings = new ArrayList<>(defaults.warnings());
+    List<String> remarks = new ArrayList<>();
+    for (IgnoredOption option : IgnoredOption.among(options.keySet())) {
+      String origin = given.containsKey(option.name()) ? "" : "vzdump.conf: ";
+      (option.important() ? warnings : remarks).add(origin + option.text());
+    }
+    return new BackupRequest(
+        guests,
+        pool,
+        exclude,
+        new StorageId(options.getOrDefault("storage", DEFAULT_STORAGE)),
+        options.getOrDefault("mode", "snapshot").equals("stop"),
+        compression(options.getOrDefault("compress", "0")),
+        number("bwlimit", options.getOrDefault("bwlimit", "0"), "KiB/s") * KIB,
+        retention(options),
+        isSet(options, "remove", true),
+        options.getOrDefault("notes-template", "{{guestname}}"),
+        isSet(options, "protected", false),
+        Duration.ofMinutes(
+            Math.min(
+                MAX_STOP_WAIT_MINUTES,
+                number(
+                    "stopwait", options.getOrDefault("stopwait", STOP_WAIT_MINUTES), "minutes"))),
+        warnings,
+        remarks);
+  }
+
+  private static Optional<Retention> retention(Map<String, String> options) {
+    return Optional.ofNullable(options.get("prune-backups"))
+        .or(
+            () ->
+                Optional.ofNullable(options.get("maxfiles"))
+                    .map(count -> "keep-last=" + number("maxfiles", count, "backups")))
+        .map(Retention::parse);
+  }
+
+  /**
+   * The storage that takes the backups.
+   *
+   * @throws InvalidInput when no node can write backups to it
+   */
+  StorageDefinition target(StorageConfig storages) {
+    StorageDefinition target =
+        storages.storage(storage).orElseThrow(() -> new InvalidInput(storages.absence(storage)));
+    String why = "";
+    if (!target.isDirectory()) {
+      why = "backups to type '" + target.type() + "' are not supported";
+    } else if (target.disabled()) {
+      why = "it is disabled";
+    } else if (!target.content().contains(Content.BACKUP.word())) {
+      why = "its content lacks 'backup'";
+    }
+    if (!why.isEmpty()) {
+      throw new InvalidInput(
+          "cannot back up to storage '"
+              + storage
+              + "': "
+              + why
+              + ". Use an enabled directory, NFS, CIFS or CephFS storage with content 'backup'");
+    }
+    return target;
+  }
+
+  private static boolean isSet(Map<String, String> options, String key, boolean otherwise) {
+    String value = options.get(key);
+    return value == null ? otherwise : Flag.isOn(value);
+  }
+
+  /** A job may have been written by hand. */
+  private static long number(String option, String text, String unit) {
+    if (!text.matches("[0-9]{1,10}")) {
+      throw new InvalidInput(option + ": '" + Quoted.of(text) + "' is no number of " + unit);
+    }
+    return Long.parseLong(text);
+  }
+
+  /** Of the disks in the archive, as QEMU names it. */
+  private static String compression(String word) {
+    return switch (word) {
+      case "0" -> "";
+      case "zstd", "lzo" -> "zstd"; // what lzo is asked for is speed
+      default -> "zlib";
+    };
+  }
+
+  private static List<VmId> ids(String text) {
+    List<VmId> ids = new ArrayList<>();
+    for (String word : text.split("[,;\\s\\x00]+")) {
+      if (!word.isEmpty()) {
+        ids.add(VmId.parse(word));
+      }
+    }
+    return ids;
+  }
+
+  /** What is written down about the backup of one guest. */
+  String notes(Map<String, String> names) {
+    String text = notes.replace("\\n", "\n").replace("\\\\", "\\");
+    for (Map.Entry<String, String> name : names.entrySet()) {
+      text = text.replace("{{" + name.getKey() + "}}", name.getValue());
+    }
+    return text;
+  }
+}

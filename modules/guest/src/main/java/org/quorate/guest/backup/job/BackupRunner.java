@@ -1,0 +1,231 @@
+package org.quorate.guest.backup.job;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.quorate.guest.backup.Backups;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.BackupName;
+import org.quorate.storage.Content;
+import org.quorate.storage.Retention;
+import org.quorate.storage.StoredFile;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.node.Storages;
+
+/** Saves guests of this node one after the other, and removes the backups that need not stay. */
+public final class BackupRunner {
+  /** Tells which guests the HA manager starts and stops. */
+  @FunctionalInterface
+  public interface Steered {
+    boolean isSteered(VmId vmid) throws IOException;
+  }
+
+  private final Guests guests;
+  private final Storages storages;
+  private final NodeName node;
+  private final Steered ha;
+  private final Function<String, List<VmId>> pools;
+  private final Supplier<String> cluster;
+  private final InstantSource clock;
+  private final BackupDefaults.Source defaults;
+
+  /** For a node without vzdump.conf. */
+  public BackupRunner(
+      Guests guests,
+      Storages storages,
+      NodeName node,
+      Steered ha,
+      Function<String, List<VmId>> pools,
+      Supplier<String> cluster,
+      InstantSource clock) {
+    this(guests, storages, node, ha, pools, cluster, clock, () -> BackupDefaults.NONE);
+  }
+
+  /**
+   * @param ha has guests run again that were shut down
+   * @param pools the guests of a pool
+   * @param cluster its name
+   */
+  public BackupRunner(
+      Guests guests,
+      Storages storages,
+      NodeName node,
+      Steered ha,
+      Function<String, List<VmId>> pools,
+      Supplier<String> cluster,
+      InstantSource clock,
+      BackupDefaults.Source defaults) {
+    this.defaults = defaults;
+    this.guests = guests;
+    this.storages = storages;
+    this.node = node;
+    this.ha = ha;
+    this.pools = pools;
+    this.cluster = cluster;
+    this.clock = clock;
+  }
+
+  /** This node's defaults. */
+  public BackupDefaults defaults() throws IOException {
+    return defaults.read();
+  }
+
+  /**
+   * The storage of the backups, ready on this node.
+   *
+   * @throws InvalidInput when it cannot take them
+   */
+  public DirectoryFiles target(BackupRequest request) throws IOException {
+    return storages.files(request.target(storages.config()).id());
+  }
+
+  /** Those guests that are on this node now. */
+  public List<VmId> here(BackupRequest request) throws IOException {
+    List<VmId> all = new ArrayList<>(guests.local());
+    if (!request.guests().isEmpty()) {
+      all.retainAll(request.guests());
+    } else if (!request.pool().isEmpty()) {
+      all.retainAll(pools.apply(request.pool()));
+    }
+    all.removeAll(request.exclude());
+    return all;
+  }
+
+  /** Which backups the caller of a run may remove. */
+  @FunctionalInterface
+  public interface Prunable {
+    boolean test(StoredFile backup) throws IOException;
+  }
+
+  /**
+   * Saves them all; one that fails does not keep the others from it.
+   *
+   * @throws IOException when one failed
+   */
+  public void run(BackupRequest request, List<VmId> chosen, Prunable prunable, Progress log)
+      throws IOException, InterruptedException {
+    request.warnings().forEach(log::warn);
+    request.remarks().forEach(remark -> log.line("INFO: " + remark));
+    int failed = 0;
+    for (VmId vmid : chosen) {
+      log.line("INFO: Starting Backup of VM " + vmid + " (qemu)");
+      try {
+        save(request, vmid, prunable, log);
+        log.line("INFO: Finished Backup of VM " + vmid);
+      } catch (IOException | InvalidInput | Refused reason) {
+        failed++;
+        log.line("ERROR: Backup of VM " + vmid + " failed - " + reason.getMessage());
+      }
+    }
+    if (failed > 0) {
+      throw new IOException("job errors: " + failed + " of " + chosen.size() + " guests failed");
+    }
+  }
+
+  private void save(BackupRequest request, VmId vmid, Prunable prunable, Progress log)
+      throws IOException, InterruptedException {
+    Progress progress = new VzdumpProgress(log);
+    DirectoryFiles files = target(request); // checked before a guest is shut down
+    boolean down = request.stopped() && guests.running(vmid);
+    if (down && ha.isSteered(vmid)) {
+      log.warn("VM " + vmid + " is kept running by HA: it is saved while it runs");
+      down = false;
+    }
+    if (down) {
+      guests.shutdown(vmid, request.stopWait(), false, false, progress);
+    }
+    try {
+      LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
+      Backups.Wish how =
+          new Backups.Wish(request.storage(), request.compression(), request.bytesPerSecond());
+      VolumeId made = guests.backups().take(vmid, how, now.withNano(0), progress);
+      files.note(made, request.notes(names(vmid)));
+      if (request.kept()) {
+        files.keep(made, true);
+      }
+      if (request.prune()) {
+        prune(
+            request,
+            backups(files, vmid, prunable),
+            files,
+            BackupName.parse(made.name()).orElseThrow().time(),
+            log);
+      }
+    } finally {
+      if (down) {
+        guests.start(vmid, false, progress);
+      }
+    }
+  }
+
+  private Map<String, String> names(VmId vmid) throws IOException {
+    return Map.of(
+        "vmid",
+        vmid.toString(),
+        "guestname",
+        guests.config(vmid).get("name").orElse("VM " + vmid),
+        "node",
+        node.value(),
+        "cluster",
+        cluster.get());
+  }
+
+  private static List<StoredFile> backups(DirectoryFiles files, VmId vmid, Prunable prunable)
+      throws IOException {
+    List<StoredFile> own = new ArrayList<>();
+    for (StoredFile file : files.list(Content.BACKUP)) {
+      boolean named =
+          BackupName.parse(file.id().name())
+              .filter(name -> name.type().equals("qemu") && name.vmid().equals(vmid))
+              .isPresent();
+      if (named && prunable.test(file)) {
+        own.add(file);
+      }
+    }
+    return own;
+  }
+
+  private void prune(
+      BackupRequest request,
+      List<StoredFile> own,
+      DirectoryFiles files,
+      LocalDateTime made,
+      Progress log)
+      throws IOException {
+    Retention retention =
+        request
+            .retention()
+            .or(() -> rules(request).map(Retention::parse))
+            .orElseGet(() -> new Retention(Map.of()));
+
+    for (Map.Entry<StoredFile, String> mark : retention.marks(own, made).entrySet()) {
+      if (mark.getValue().equals("remove")) {
+        files.delete(mark.getKey().id());
+        log.line("INFO: removed backup '" + mark.getKey().id() + "'");
+      } else if (BackupName.parse(mark.getKey().id().name()).orElseThrow().time().isAfter(made)) {
+        log.line("INFO: '" + mark.getKey().id() + "' is dated in the future and is not pruned");
+      }
+    }
+  }
+
+  private Optional<String> rules(BackupRequest request) {
+    try {
+      return storages.definition(request.storage()).option("prune-backups");
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+}

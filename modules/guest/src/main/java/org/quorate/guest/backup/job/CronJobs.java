@@ -1,0 +1,168 @@
+package org.quorate.guest.backup.job;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.quorate.model.CalendarEvent;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.Section;
+
+/**
+ * The backup jobs of {@code vzdump.cron}, a system crontab (crontab(5)), as sections like those of
+ * {@code jobs.cfg}. Only plain vzdump commands are understood; nothing is passed to a shell.
+ *
+ * @param jobs each named after its line, {@code vzdump-cron-3}
+ * @param notices one for each line that does not run
+ */
+record CronJobs(List<Section> jobs, List<FileNotice> notices) {
+  static final String FILE = "vzdump.cron";
+
+  private static final String ID = "vzdump-cron-";
+  private static final List<String> DAYS = List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat");
+
+  /** Five for the time, the user, and the command. */
+  private static final int FIELDS = 7;
+
+  private static final Pattern SKIPPED = Pattern.compile("|#.*|\\w+\\s*=.*");
+  private static final Pattern DISCARDED_OUTPUT =
+      Pattern.compile("(\\s+([12&]?> ?/dev/null|2>&1)){1,3}$");
+
+  /** A part of a shell word: quoted, escaped, or free of characters that a shell interprets. */
+  private static final Pattern PART =
+      Pattern.compile("'([^']*)'|\"([^\"$`\\\\]*)\"|\\\\(.)|([^\\s'\"\\\\$`;&|<>()]+)");
+
+  static CronJobs parse(String text) {
+    List<Section> jobs = new ArrayList<>();
+    List<FileNotice> notices = new ArrayList<>();
+    List<String> lines = text.lines().map(String::strip).toList();
+    for (int number = 1; number <= lines.size(); number++) {
+      String line = lines.get(number - 1);
+      try {
+        if (!SKIPPED.matcher(line).matches()) {
+          jobs.add(job(ID + number, line));
+        }
+      } catch (InvalidInput unusable) {
+        notices.add(
+            new FileNotice(
+                FILE,
+                number,
+                "this line does not run: "
+                    + unusable.getMessage()
+                    + ". Replace it with a job: pvesh create /cluster/backup"));
+      }
+    }
+    return new CronJobs(jobs, notices);
+  }
+
+  /** The line of one of {@link #jobs}. */
+  static int line(Section job) {
+    return Integer.parseInt(job.id().substring(ID.length()));
+  }
+
+  private static Section job(String id, String line) {
+    String[] fields = DISCARDED_OUTPUT.matcher(line).replaceFirst("").split("\\s+", FIELDS);
+    List<String> command = fields.length == FIELDS ? words(fields[FIELDS - 1]) : List.of();
+    if (command.isEmpty()
+        || !fields[FIELDS - 2].equals("root")
+        || !command.getFirst().matches("(/usr/s?bin/)?vzdump")) {
+      throw new InvalidInput("expected 'MINUTE HOUR DAY MONTH WEEKDAY root vzdump OPTIONS'");
+    }
+    return withOptions(Section.of(BackupJobs.TYPE, id), command.subList(1, command.size()))
+        .with("schedule", schedule(fields));
+  }
+
+  private static Section withOptions(Section empty, List<String> arguments) {
+    Section job = empty;
+    for (int i = 0; i < arguments.size(); i++) {
+      String word = arguments.get(i);
+      String key = "vmid";
+      String value = word;
+      if (word.startsWith("-")) {
+        String[] option = word.replaceFirst("^--?", "").split("=", 2);
+        boolean valueFollows = i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-");
+        key = option[0];
+        value = option.length == 2 ? option[1] : valueFollows ? arguments.get(++i) : "1";
+      }
+      if (List.of("vmid", "exclude").contains(key) && job.get(key).isPresent()) {
+        value = job.get(key).orElseThrow() + "," + value;
+      }
+      job = value.isBlank() ? job : job.with(key, value);
+    }
+    return job;
+  }
+
+  private static List<String> words(String command) {
+    List<String> words = new ArrayList<>();
+    Matcher part = PART.matcher(command);
+    boolean newWord = true;
+    int at = 0;
+    while (at < command.length() && !(newWord && command.charAt(at) == '#')) {
+      if (Character.isWhitespace(command.charAt(at))) {
+        newWord = true;
+        at++;
+      } else if (part.region(at, command.length()).lookingAt()) {
+        StringBuilder word = new StringBuilder(newWord ? "" : words.removeLast());
+        for (int group = 1; group <= part.groupCount(); group++) {
+          word.append(part.group(group) == null ? "" : part.group(group));
+        }
+        words.add(word.toString());
+        newWord = false;
+        at = part.end();
+      } else {
+        throw new InvalidInput("'" + Quoted.of(command.substring(at)) + "' needs a shell");
+      }
+    }
+    return words;
+  }
+
+  private static String schedule(String[] fields) {
+    String day = fields[2];
+    String weekday = fields[4];
+    if (!day.startsWith("*") && !weekday.startsWith("*")) {
+      throw new InvalidInput("it names both days of the month and weekdays");
+    }
+    String schedule =
+        (weekday.equals("*") ? "" : weekdays(weekday) + " ")
+            + ((day + fields[3]).equals("**")
+                ? ""
+                : "*-" + range(fields[3]) + "-" + range(day) + " ")
+            + range(fields[1])
+            + ":"
+            + range(fields[0]);
+    var valid = CalendarEvent.parse(schedule);
+    return schedule;
+  }
+
+  private static String range(String field) {
+    return field.replace("-", "..");
+  }
+
+  private static String weekdays(String field) {
+    Set<Integer> days = new TreeSet<>();
+    for (String part : field.toLowerCase(Locale.ROOT).split(",", -1)) {
+      String[] ends = part.split("-", 2);
+      int first = weekday(ends[0]);
+      int last = weekday(ends[ends.length - 1]);
+      for (int day = first; day <= (last < first ? last + DAYS.size() : last); day++) {
+        days.add(day % DAYS.size());
+      }
+    }
+    return days.stream().map(DAYS::get).collect(Collectors.joining(","));
+  }
+
+  /** Both 0 and 7 are Sunday. */
+  private static int weekday(String word) {
+    int day = word.matches("[0-7]") ? Integer.parseInt(word) : DAYS.indexOf(word);
+    if (day < 0) {
+      throw new InvalidInput("'" + Quoted.of(word) + "' is not a weekday");
+    }
+    return day;
+  }
+}

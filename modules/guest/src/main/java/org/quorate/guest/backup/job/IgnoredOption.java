@@ -1,0 +1,80 @@
+package org.quorate.guest.backup.job;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import org.quorate.model.Quoted;
+
+/**
+ * An option of vzdump(1) that is accepted but has no effect.
+ *
+ * @param important whether somebody may rely on it, so that it deserves a warning
+ */
+public record IgnoredOption(String name, String reason, boolean important) {
+  /** The options that have an effect, or only describe a job. */
+  private static final Set<String> EFFECTIVE =
+      Set.of(
+          "all",
+          "bwlimit",
+          "comment",
+          "compress",
+          "dow",
+          "dumpdir",
+          "enabled",
+          "exclude",
+          "job-id",
+          "maxfiles",
+          "mode",
+          "node",
+          "notes-template",
+          "pool",
+          "protected",
+          "prune-backups",
+          "remove",
+          "schedule",
+          "starttime",
+          "stdout",
+          "stopwait",
+          "storage",
+          "vmid");
+
+  /** Those among the given options, sorted by name. */
+  static List<IgnoredOption> among(Collection<String> names) {
+    return names.stream()
+        .filter(name -> !EFFECTIVE.contains(name))
+        .sorted()
+        .map(IgnoredOption::of)
+        .toList();
+  }
+
+  public static IgnoredOption of(String name) {
+    return switch (name) {
+      case "mailto",
+          "mailnotification",
+          "notification-mode",
+          "notification-policy",
+          "notification-target" ->
+          new IgnoredOption(
+              name,
+              "no notifications are sent, not even for a failed backup. Monitor the vzdump tasks",
+              true);
+      case "script" ->
+          new IgnoredOption(
+              name, "hook scripts are not run. Call vzdump from your own script instead", true);
+      case "tmpdir", "fleecing" ->
+          new IgnoredOption(name, "temporary data is always kept on the backup's storage", false);
+      case "exclude-path", "stdexcludes", "pbs-change-detection-mode" ->
+          new IgnoredOption(name, "it applies only to containers", false);
+      case "ionice", "performance", "pigz", "zstd" ->
+          new IgnoredOption(name, "QEMU copies and compresses the disks; use bwlimit", false);
+      case "lockwait" -> new IgnoredOption(name, "there is no global backup lock", false);
+      case "quiet" -> new IgnoredOption(name, "the task log is always complete", false);
+      case "repeat-missed" -> new IgnoredOption(name, "missed runs are not repeated", false);
+      default -> new IgnoredOption(name, "it is not supported here", true);
+    };
+  }
+
+  String text() {
+    return "option '" + Quoted.of(name) + "' has no effect: " + reason;
+  }
+}

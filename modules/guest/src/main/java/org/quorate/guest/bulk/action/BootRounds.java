@@ -1,0 +1,201 @@
+package org.quorate.guest.bulk.action;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.bulk.Turns;
+import org.quorate.guest.config.Startup;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.start.StartObstacle;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/**
+ * Starts the guests of the {@link BootQueue} in their order, each as soon as nothing keeps it from
+ * starting. A guest that waits holds back those of a later order for {@link BootStart#HOLD}; never
+ * for good, since one of them may be the very storage server that it waits for.
+ */
+public final class BootRounds {
+
+  static final String QUEUED = "waiting for its turn in the start order";
+
+  private static final Duration RETRY = Duration.ofSeconds(2);
+
+  /** A hook script may provide what is missing, so its guest is tried this often all the same. */
+  private static final Duration HOOK_RETRY = Duration.ofMinutes(1);
+
+  private final BulkActions node;
+  private final Guests guests;
+  private final BootQueue queue;
+  private final Progress log;
+  private final Consumer<String> clusterLog;
+  private final long holdEndNanos;
+
+  /** The guests that could not start in the current round; emptied before each. */
+  private final Map<VmId, List<StartObstacle>> blocked = new ConcurrentSkipListMap<>();
+
+  /** What the task log last said of each guest. */
+  private final Map<VmId, String> logged = new ConcurrentHashMap<>();
+
+  /** When the start of each guest was last attempted. */
+  private final Map<VmId, Long> triedNanos = new ConcurrentHashMap<>();
+
+  BootRounds(BulkActions node, Duration hold, Progress log, Consumer<String> clusterLog) {
+    this.node = node;
+    this.guests = node.guests();
+    this.queue = guests.bootQueue();
+    this.log = log;
+    this.clusterLog = clusterLog;
+    holdEndNanos = System.nanoTime() + hold.toNanos();
+  }
+
+  /** Returns when the queue is empty. */
+  void run() throws IOException, InterruptedException {
+    while (!queue.waiting().isEmpty()) {
+      awaitQuorum();
+      SortedMap<VmId, Startup> due = due();
+      blocked.clear();
+      TurnRunner.run(
+          Turns.toStart(due, node.workers(GuestSelection.ALL)), vmid -> turn(vmid, due), log);
+      if (!queue.waiting().isEmpty()) {
+        Thread.sleep(RETRY);
+      }
+    }
+  }
+
+  void awaitQuorum() throws IOException, InterruptedException {
+    if (!guests.isQuorate()) {
+      for (VmId vmid : queue.waiting().keySet()) {
+        queue.put(vmid, "waiting for quorum");
+      }
+      guests.awaitQuorum(log::line);
+    }
+  }
+
+  /** The queued guests that are still this node's to start; the others leave the queue. */
+  private SortedMap<VmId, Startup> due() throws IOException {
+    SortedMap<VmId, Startup> due = new TreeMap<>();
+    for (VmId vmid : queue.waiting().keySet()) {
+      try {
+        VmConfig config = guests.config(vmid);
+        if (node.isWanted(vmid, config, GuestSelection.ALL) && !guests.running(vmid)) {
+          due.put(vmid, startup(vmid, config));
+        } else {
+          queue.settle(vmid);
+        }
+      } catch (IOException | Refused | InvalidInput unreadable) {
+        if (guests.isQuorate()) { // else /etc/pve is restarting
+          log.warn("VM " + vmid + " is left out: " + unreadable.getMessage());
+          queue.settle(vmid);
+        }
+      }
+    }
+    return due;
+  }
+
+  private Startup startup(VmId vmid, VmConfig config) {
+    try {
+      return config.get("startup").map(Startup::parse).orElse(Startup.UNSAID);
+    } catch (InvalidInput wrong) {
+      if (logged.putIfAbsent(vmid, "") == null) {
+        log.warn("VM " + vmid + ": " + wrong.getMessage());
+      }
+      return Startup.UNSAID;
+    }
+  }
+
+  /** Whether the guest was started. */
+  private boolean turn(VmId vmid, SortedMap<VmId, Startup> due) throws InterruptedException {
+    try {
+      try {
+        if ((!isHookDue(vmid) && isBlocked(vmid)) || isHeldBack(vmid, due)) {
+          return false;
+        }
+        triedNanos.put(vmid, System.nanoTime());
+        return start(vmid);
+      } catch (IOException | RuntimeException failed) {
+        if (!guests.isQuorate()) {
+          blocked.put(vmid, List.of());
+        } else if (!isBlocked(vmid)) {
+          throw failed;
+        }
+        return false;
+      }
+    } catch (IOException | RuntimeException failed) {
+      log.warn("VM " + vmid + ": " + failed.getMessage());
+      queue.settle(vmid);
+      return false;
+    }
+  }
+
+  private boolean isHookDue(VmId vmid) throws IOException {
+    Long last = triedNanos.get(vmid);
+    return guests.config(vmid).get("hookscript").isPresent()
+        && (last == null || System.nanoTime() - last >= HOOK_RETRY.toNanos());
+  }
+
+  private boolean isBlocked(VmId vmid) throws IOException, InterruptedException {
+    List<StartObstacle> obstacles = guests.startCheck().of(vmid).obstacles();
+    if (obstacles.isEmpty()) {
+      return false;
+    }
+    blocked.put(vmid, obstacles);
+    String why = StartObstacle.text(obstacles);
+    note(vmid, "waiting to start: " + why);
+    if (queue.markReported(vmid)) {
+      clusterLog.accept("VM " + vmid + " (onboot) is waiting to start: " + why);
+    }
+    return true;
+  }
+
+  private boolean isHeldBack(VmId vmid, SortedMap<VmId, Startup> due)
+      throws IOException, InterruptedException {
+    boolean holding = System.nanoTime() - holdEndNanos < 0;
+    for (Map.Entry<VmId, List<StartObstacle>> other : blocked.entrySet()) {
+      if (order(due, other.getKey()) >= order(due, vmid)) {
+        continue;
+      }
+      boolean awaited = holding && other.getValue().stream().allMatch(o -> o.kind().isTransient());
+      // Its storage may have come up since its turn: then it goes first in the next round.
+      if (awaited || guests.startCheck().of(other.getKey()).obstacles().isEmpty()) {
+        note(vmid, "waiting to start: VM " + other.getKey() + " is before it in the start order");
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static long order(SortedMap<VmId, Startup> due, VmId vmid) {
+    return due.getOrDefault(vmid, Startup.UNSAID).place();
+  }
+
+  private void note(VmId vmid, String reason) throws IOException {
+    queue.put(vmid, reason);
+    // Figures such as free memory change all the time, and would fill the log.
+    String kind = reason.replaceAll("[0-9]+ MiB", "");
+    if (!kind.equals(logged.put(vmid, kind))) {
+      log.line("VM " + vmid + ": " + reason);
+    }
+  }
+
+  private boolean start(VmId vmid) throws IOException, InterruptedException {
+    if (queue.reason(vmid).isEmpty()) {
+      return false;
+    }
+    node.requireNoHaObstacle(vmid);
+    log.line("VM " + vmid + ": starting");
+    boolean started = guests.startQueued(vmid, new GuestProgress(log, vmid));
+    log.line("VM " + vmid + (started ? ": started" : ": somebody else started or stopped it"));
+    return started;
+  }
+}

@@ -1,0 +1,199 @@
+package org.quorate.guest.bulk.action;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.quorate.guest.BootQueue;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.UserId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
+import org.quorate.model.config.GuestConfig;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.operations.schedule.Job;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.Tasks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the guests that have {@code onboot} after a boot of the host, and not when only the daemon
+ * was started again: a mark under /run, which a reboot empties, tells the two apart. Guests that
+ * cannot start yet wait in the {@link BootQueue}, where a restarted daemon finds them.
+ */
+public final class BootStart {
+  /** A storage server boots within this; a guest's own storage may be all that is late. */
+  public static final Duration HOLD = Duration.ofMinutes(5);
+
+  private static final String MARK = "guests-at-boot";
+  private static final String DONE = "done";
+
+  /** The queue is complete and the delay is over. */
+  private static final String QUEUED = "queued";
+
+  /** Seconds, in the node's configuration. */
+  private static final String DELAY = "startall-onboot-delay";
+
+  private static final Duration RETRY = Duration.ofMillis(500);
+
+  /** Without quorum the configurations do not change, so they are read again only this seldom. */
+  private static final int WAITS_WITHOUT_QUORUM = 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(BootStart.class);
+
+  private final BulkActions guests;
+  private final Path mark;
+  private final Path nodeConfig;
+  private final boolean due;
+  private final Consumer<String> clusterLog;
+  private final Duration hold;
+
+  /**
+   * Call before anything takes a guest's lock.
+   *
+   * @param run {@code /run/quorate}
+   * @param locks where guests' lock files are: a daemon that knew no marks has left some
+   * @param nodeConfig {@code /etc/pve/nodes/NODE/config}
+   * @param clusterLog is told once of each guest that cannot start yet
+   */
+  public BootStart(
+      BulkActions guests, Path run, Path locks, Path nodeConfig, Consumer<String> clusterLog)
+      throws IOException {
+    this(guests, run, locks, nodeConfig, clusterLog, HOLD);
+  }
+
+  public BootStart(
+      BulkActions guests,
+      Path run,
+      Path locks,
+      Path nodeConfig,
+      Consumer<String> clusterLog,
+      Duration hold)
+      throws IOException {
+    this.clusterLog = clusterLog;
+    this.hold = hold;
+    this.guests = guests;
+    this.mark = run.resolve(MARK);
+    this.nodeConfig = nodeConfig;
+    if (!Files.exists(mark)) {
+      Files.createDirectories(run);
+      Files.writeString(mark, hasLocks(locks) ? DONE : "begun");
+    }
+    this.due = !ReadLimit.DEFAULT.readString(mark).equals(DONE);
+  }
+
+  private static boolean hasLocks(Path locks) throws IOException {
+    if (!Files.isDirectory(locks)) {
+      return false;
+    }
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(locks, "*.lock")) {
+      return found.iterator().hasNext();
+    }
+  }
+
+  /** Does it when it is due, as soon as the node knows its guests. */
+  public void schedule(Scheduler scheduler, Tasks tasks) {
+    if (!due) {
+      return;
+    }
+    CompletableFuture<Job> job = new CompletableFuture<>();
+    AtomicInteger waits = new AtomicInteger(WAITS_WITHOUT_QUORUM);
+    job.complete(
+        scheduler.every(
+            "boot-start",
+            RETRY,
+            () -> {
+              if (waits.incrementAndGet() >= WAITS_WITHOUT_QUORUM || guests.isQuorate()) {
+                waits.set(0);
+                if (guests.wasShutDown() || begun(tasks)) {
+                  job.get().close();
+                }
+              }
+            }));
+  }
+
+  /** A node that waits for quorum shows it by its task, if it has guests to start at all. */
+  private boolean begun(Tasks tasks) {
+    try {
+      boolean last = guests.isQuorate();
+      if (guests.anyToStart()) {
+        var unused = tasks.start("startall", "", UserId.ROOT, this::startAll);
+        return true;
+      }
+      if (last) {
+        finish();
+      }
+      return last;
+    } catch (IOException | Refused | InvalidInput again) {
+      LOG.debug("guests to start after the boot cannot be looked for", again);
+      return false;
+    }
+  }
+
+  private void startAll(Progress log) throws IOException, InterruptedException {
+    guests.starting().add(Thread.currentThread());
+    try {
+      if (!ReadLimit.DEFAULT.readString(mark).equals(QUEUED)) {
+        enqueue(); // so that the guests show what they wait for
+        new BootRounds(guests, hold, log, clusterLog).awaitQuorum();
+        enqueue(); // only now are the files known to be the cluster's
+        Duration delay = delay();
+        if (delay.isPositive()) {
+          log.line("the first guest follows in " + delay.toSeconds() + " s");
+          Thread.sleep(delay);
+        }
+        Files.writeString(mark, QUEUED);
+      }
+      if (!guests.wasShutDown()) {
+        new BootRounds(guests, hold, log, clusterLog).run();
+      }
+    } finally {
+      guests.starting().remove(Thread.currentThread());
+      finish(); // not reached when the daemon ends: the next one goes on
+    }
+  }
+
+  private void enqueue() throws IOException {
+    for (VmId vmid : guests.guests().local()) {
+      if (isWanted(vmid)) {
+        guests.guests().bootQueue().put(vmid, BootRounds.QUEUED);
+      }
+    }
+  }
+
+  private boolean isWanted(VmId vmid) {
+    try {
+      return guests.isWanted(vmid, guests.guests().config(vmid), GuestSelection.ALL);
+    } catch (IOException | Refused | InvalidInput unreadable) {
+      return true; // its turn tells what is wrong with it
+    }
+  }
+
+  private void finish() throws IOException {
+    Files.writeString(mark, DONE);
+    BootQueue queue = guests.guests().bootQueue();
+    for (VmId vmid : queue.waiting().keySet()) {
+      queue.settle(vmid);
+    }
+  }
+
+  /** {@code startall-onboot-delay} of the node's configuration. */
+  private Duration delay() throws IOException {
+    try {
+      String text =
+          GuestConfig.parse(FileText.of(ReadLimit.DEFAULT.readBytes(nodeConfig)).text())
+              .get(DELAY, "0");
+      return Duration.ofSeconds(text.matches("[0-9]{1,3}") ? Long.parseLong(text) : 0);
+    } catch (NoSuchFileException none) {
+      return Duration.ZERO;
+    }
+  }
+}

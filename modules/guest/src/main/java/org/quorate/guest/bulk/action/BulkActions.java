@@ -1,0 +1,368 @@
+package org.quorate.guest.bulk.action;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.quorate.guest.bulk.Turns;
+import org.quorate.guest.config.Startup;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.ServiceId;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.GuestConfig;
+
+/**
+ * All guests of this node in their order. Those that HA steers are HA's: they are left out, and
+ * when somebody names one, HA is asked to do it.
+ */
+public final class BulkActions {
+  /** {@code max_workers} of datacenter.cfg, when nothing is said. */
+  static final int WORKERS_DEFAULT = 4;
+
+  private static final long POLL_MS = 50;
+
+  private final Guests guests;
+  private final HaControl ha;
+  private final Supplier<String> datacenter;
+
+  /** Threads that are starting guests: a node that is shut down starts none. */
+  private final Set<Thread> starting = ConcurrentHashMap.newKeySet();
+
+  /** Set by the first {@link #shutDownAll} of everything, and never reset. */
+  private volatile boolean shutDown;
+
+  /**
+   * @param datacenter the text of datacenter.cfg
+   */
+  public BulkActions(Guests guests, HaControl ha, Supplier<String> datacenter) {
+
+    this.guests = guests;
+    this.ha = ha;
+    this.datacenter = datacenter;
+  }
+
+  public Guests guests() {
+    return guests;
+  }
+
+  /** Refuses a start that would have to wait for quorum. */
+  public void requireQuorum() {
+    guests.requireQuorum();
+  }
+
+  boolean isQuorate() {
+    return guests.isQuorate();
+  }
+
+  /** Whether all guests were shut down since this daemon began. */
+  boolean wasShutDown() {
+    return shutDown;
+  }
+
+  /** Whether any guest would be started now. */
+  boolean anyToStart() throws IOException {
+    for (VmId vmid : guests.local()) {
+      try {
+        if (isWanted(vmid, guests.config(vmid), GuestSelection.ALL)) {
+          return true;
+        }
+      } catch (IOException | Refused | InvalidInput unreadable) {
+        return true; // the task tells what is wrong with it
+      }
+    }
+    return false;
+  }
+
+  boolean isWanted(VmId vmid, VmConfig config, GuestSelection selection) throws IOException {
+    return selection.has(vmid)
+        && (selection.anyway() || config.isOn("onboot"))
+        && !config.isTemplate()
+        && !(selection.everything() && ha.controls(service(vmid)));
+  }
+
+  static ServiceId service(VmId vmid) {
+    return GuestType.VM.service(vmid);
+  }
+
+  /** Starts guests by their order; waits for quorum as long as it takes. */
+  public void startAll(GuestSelection selection, Progress log)
+      throws IOException, InterruptedException {
+    starting.add(Thread.currentThread());
+    try {
+      guests.awaitQuorum(log::line);
+
+      SortedMap<VmId, Startup> wanted = new TreeMap<>();
+      selection.named().stream()
+          .filter(vmid -> !isHere(vmid))
+          .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
+      for (VmId vmid : guests.local()) {
+        try {
+          VmConfig config = guests.config(vmid);
+          if (isWanted(vmid, config, selection) && !isRunning(vmid, selection, log)) {
+            wanted.put(vmid, startup(vmid, config, log));
+          }
+        } catch (IOException | Refused | InvalidInput unreadable) {
+          log.warn("VM " + vmid + " is left out: " + unreadable.getMessage());
+        }
+      }
+      TurnRunner.run(Turns.toStart(wanted, workers(selection)), vmid -> start(vmid, log), log);
+    } finally {
+      starting.remove(Thread.currentThread());
+    }
+  }
+
+  private boolean isHere(VmId vmid) {
+    try {
+      return guests.local().contains(vmid);
+    } catch (IOException unreadable) {
+      return true; // what follows says so
+    }
+  }
+
+  private boolean isRunning(VmId vmid, GuestSelection selection, Progress log) throws IOException {
+    boolean running = guests.running(vmid);
+    if (running && !selection.everything()) {
+      log.line("VM " + vmid + " already running");
+    }
+    return running;
+  }
+
+  /** What is wrong in one guest's option is told, and it goes as if nothing was said. */
+  private static Startup startup(VmId vmid, VmConfig config, Progress log) {
+    try {
+      return config.get("startup").map(Startup::parse).orElse(Startup.UNSAID);
+    } catch (InvalidInput wrong) {
+      log.warn("VM " + vmid + ": " + wrong.getMessage());
+      return Startup.UNSAID;
+    }
+  }
+
+  /**
+   * Moves guests to other nodes.
+   *
+   * @param copies whether running ones take disks along that only this node has
+   */
+  public void migrateAll(
+      GuestSelection selection, Optional<NodeName> target, boolean copies, Progress log)
+      throws IOException, InterruptedException {
+    new NodeEvacuation(guests, ha, datacenter, copies)
+        .run(selection, target, workers(selection), log);
+  }
+
+  int workers(GuestSelection selection) {
+    if (selection.workers() > 0) {
+      return selection.workers();
+    }
+    try {
+      String text = GuestConfig.parse(datacenter.get()).get("max_workers", "").strip();
+      return text.matches("[1-9][0-9]{0,2}") ? Integer.parseInt(text) : WORKERS_DEFAULT;
+    } catch (Refused | InvalidInput unreadable) {
+      return WORKERS_DEFAULT;
+    }
+  }
+
+  private boolean start(VmId vmid, Progress log) throws InterruptedException {
+    return attempt(
+        vmid,
+        log,
+        () -> {
+          if (ha.controls(service(vmid))) {
+            ha.start(service(vmid));
+            log.line("VM " + vmid + ": HA is asked to start it");
+            return;
+          }
+          requireNoHaObstacle(vmid);
+          log.line("VM " + vmid + ": starting");
+          startWithQuorum(vmid, log);
+          log.line("VM " + vmid + ": started");
+        });
+  }
+
+  void requireNoHaObstacle(VmId vmid) throws IOException {
+    var obstacle = ha.startObstacle(service(vmid));
+    if (obstacle.isPresent()) {
+      throw new Refused(obstacle.get());
+    }
+  }
+
+  /** The threads that {@link #shutDownAll} of everything interrupts and waits for. */
+  Set<Thread> starting() {
+    return starting;
+  }
+
+  /** After a power loss nodes come and go: what was refused for that is tried again. */
+  private void startWithQuorum(VmId vmid, Progress log) throws IOException, InterruptedException {
+    while (true) {
+      guests.awaitQuorum(log::line);
+      try {
+        guests.start(vmid, false, new GuestProgress(log, vmid));
+        return;
+      } catch (Refused refused) {
+        if (guests.isQuorate()) {
+          throw refused;
+        }
+      }
+    }
+  }
+
+  /** The chosen guests that run here; of all, without those that HA ends itself. */
+  private SortedMap<VmId, Startup> running(GuestSelection selection, Progress log)
+      throws IOException {
+    SortedMap<VmId, Startup> running = new TreeMap<>();
+    for (VmId vmid : guests.runningHere()) {
+      if (selection.has(vmid) && !(selection.everything() && isLeftToHa(vmid, log))) {
+        running.put(vmid, startupOf(vmid, log));
+      }
+    }
+    sayWhichDoNotRun(selection, running.keySet(), log);
+    return running;
+  }
+
+  /** Shuts guests down in the reverse of their order. */
+  public void shutDownAll(GuestSelection selection, int seconds, boolean force, Progress log)
+      throws IOException, InterruptedException {
+    if (selection.everything()) {
+      shutDown = true;
+      endStarts();
+    }
+    SortedMap<VmId, Startup> running = running(selection, log);
+    TurnRunner.run(
+        Turns.toShutDown(running, workers(selection)),
+        vmid ->
+            shutDown(
+                vmid, running.getOrDefault(vmid, Startup.UNSAID), selection, seconds, force, log),
+        log);
+  }
+
+  /** Shuts the named guests down, those under HA too, while HA is paused on this node. */
+  public void shutDownDirectly(GuestSelection selection, int seconds, Progress log)
+      throws IOException, InterruptedException {
+    endStarts();
+    SortedMap<VmId, Startup> running = new TreeMap<>();
+    for (VmId vmid : guests.runningHere()) {
+      if (selection.has(vmid)) {
+        running.put(vmid, startupOf(vmid, log));
+      }
+    }
+    TurnRunner.run(
+        Turns.toShutDown(running, workers(selection)),
+        vmid -> {
+          int limit = running.getOrDefault(vmid, Startup.UNSAID).downSeconds().orElse(seconds);
+          return attempt(vmid, log, new GuestShutdown(guests, vmid, limit, true, log)::press);
+        },
+        log);
+  }
+
+  /**
+   * Saves the memory of running guests and ends them, or only stops their processors.
+   *
+   * @param storage for the memory; empty for each guest's own
+   */
+  public void suspendAll(
+      GuestSelection selection, boolean toDisk, Optional<StorageId> storage, Progress log)
+      throws IOException, InterruptedException {
+    SortedMap<VmId, Startup> running = running(selection, log);
+    TurnRunner.run(
+        Turns.toShutDown(running, workers(selection)),
+        vmid ->
+            attempt(
+                vmid,
+                log,
+                () -> {
+                  if (!toDisk) {
+                    guests.machines().pause(vmid, true, false);
+                    log.line("VM " + vmid + ": its processors are stopped");
+                    return;
+                  }
+                  if (ha.controls(service(vmid))) {
+                    throw new Refused("HA would start it again: 'ha-manager set' its state first");
+                  }
+                  guests.hibernate(vmid, storage, new GuestProgress(log, vmid));
+                  log.line("VM " + vmid + ": suspended to disk");
+                }),
+        log);
+  }
+
+  private static void sayWhichDoNotRun(GuestSelection selection, Set<VmId> running, Progress log) {
+    selection.named().stream()
+        .filter(vmid -> !running.contains(vmid))
+        .forEach(vmid -> log.line("VM " + vmid + " does not run on this node"));
+  }
+
+  private void endStarts() throws InterruptedException {
+    starting.forEach(Thread::interrupt);
+    while (!starting.isEmpty()) {
+      Thread.sleep(POLL_MS);
+    }
+  }
+
+  /** Without /etc/pve nobody knows; the host ends, and a power button is better than none. */
+  private boolean isLeftToHa(VmId vmid, Progress log) {
+    try {
+      boolean steered = ha.controls(service(vmid)) && !ha.isAbsent();
+      if (steered) {
+        log.line("VM " + vmid + " is left to HA and its shutdown policy");
+      }
+      return steered;
+    } catch (IOException | Refused unknown) {
+      log.warn("VM " + vmid + ": whether it is under HA is not known: " + unknown.getMessage());
+      return false;
+    }
+  }
+
+  private Startup startupOf(VmId vmid, Progress log) {
+    try {
+      return startup(vmid, guests.config(vmid), log);
+    } catch (IOException | Refused | InvalidInput unreadable) {
+      log.warn("VM " + vmid + ": its order is not known: " + unreadable.getMessage());
+      return Startup.UNSAID;
+    }
+  }
+
+  private boolean shutDown(
+      VmId vmid,
+      Startup startup,
+      GuestSelection selection,
+      int seconds,
+      boolean force,
+      Progress log)
+      throws InterruptedException {
+    int limit = startup.downSeconds().orElse(seconds);
+    return attempt(
+        vmid,
+        log,
+        () -> {
+          if (!selection.everything() && ha.controls(service(vmid))) {
+            ha.stop(service(vmid), limit);
+            log.line("VM " + vmid + ": HA is asked to stop it");
+          } else {
+            new GuestShutdown(guests, vmid, limit, force, log).press();
+          }
+        });
+  }
+
+  private interface Attempt {
+    void make() throws IOException, InterruptedException;
+  }
+
+  private static boolean attempt(VmId vmid, Progress log, Attempt attempt)
+      throws InterruptedException {
+    try {
+      attempt.make();
+      return true;
+    } catch (IOException | RuntimeException failed) {
+      log.warn("VM " + vmid + ": " + failed.getMessage());
+      return false;
+    }
+  }
+}

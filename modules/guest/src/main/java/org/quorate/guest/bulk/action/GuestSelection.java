@@ -1,0 +1,28 @@
+package org.quorate.guest.bulk.action;
+
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.quorate.model.VmId;
+
+/**
+ * Which guests of a node are meant.
+ *
+ * @param named these only; empty for all of the node's
+ * @param anyway also those without {@code onboot} are started
+ * @param workers guests at a time; 0 for datacenter.cfg's {@code max_workers}
+ */
+public record GuestSelection(SortedSet<VmId> named, boolean anyway, int workers) {
+  public static final GuestSelection ALL = new GuestSelection(new TreeSet<>(), false, 0);
+
+  public GuestSelection {
+    named = new TreeSet<>(named);
+  }
+
+  public boolean everything() {
+    return named.isEmpty();
+  }
+
+  public boolean has(VmId vmid) {
+    return everything() || named.contains(vmid);
+  }
+}

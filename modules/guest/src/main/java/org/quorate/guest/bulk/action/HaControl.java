@@ -1,0 +1,27 @@
+package org.quorate.guest.bulk.action;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** What bulk actions need from the HA manager. A rejected request throws {@code Refused}. */
+public interface HaControl {
+  /** Whether the HA manager controls the guest now. */
+  boolean controls(ServiceId sid) throws IOException;
+
+  /** Why a guest that HA does not control must not start on this node; empty if it may. */
+  Optional<String> startObstacle(ServiceId sid) throws IOException;
+
+  /** Requests the start of a guest. */
+  void start(ServiceId sid);
+
+  /** Requests the shutdown of a guest, which is stopped after the timeout. */
+  void stop(ServiceId sid, int timeoutSeconds) throws IOException;
+
+  /** Requests the migration of a guest. */
+  void migrate(ServiceId sid, NodeName target) throws IOException;
+
+  /** Whether the host is shutting down without quorate-ha, so that nothing stops HA's guests. */
+  boolean isAbsent();
+}

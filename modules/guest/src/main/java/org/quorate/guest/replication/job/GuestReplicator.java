@@ -1,0 +1,48 @@
+package org.quorate.guest.replication.job;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.source.Replication;
+import org.quorate.model.Progress;
+import org.quorate.model.replication.ReplicationJob;
+
+/** Copies guests' disks by QEMU. */
+public final class GuestReplicator implements Replicator {
+  private final Replication replication;
+  private final Supplier<String> datacenter;
+
+  /**
+   * @param datacenter the text of datacenter.cfg
+   */
+  public GuestReplicator(Replication replication, Supplier<String> datacenter) {
+    this.replication = replication;
+    this.datacenter = datacenter;
+  }
+
+  @Override
+  public Optional<Long> copy(ReplicationJob job, Progress progress)
+      throws IOException, InterruptedException {
+    return replication
+        .copy(
+            job.guest(),
+            job.number(),
+            job.target(),
+            job.bytesPerSecond(),
+            MigrationOptions.network(datacenter.get(), "replication"),
+            progress)
+        .map(Point::seconds);
+  }
+
+  @Override
+  public void remove(ReplicationJob job, Progress progress)
+      throws IOException, InterruptedException {
+    replication.remove(job.guest(), job.target());
+    progress.line(
+        "removed the replica on node '"
+            + job.target()
+            + "', except base images that linked clones need");
+  }
+}

@@ -1,0 +1,39 @@
+package org.quorate.guest.replication.job;
+
+import java.util.Comparator;
+import java.util.Optional;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.Section;
+import org.quorate.model.replication.RecoveryPoint;
+import org.quorate.model.replication.ReplicaCatalog;
+
+/** A job follows its guest: one whose target gets the guest replicates back to the former node. */
+final class JobReversal {
+  private JobReversal() {}
+
+  /**
+   * The job as it has to be with its guest on this node. The target stays this node only if nothing
+   * tells where the guest came from.
+   */
+  static Section on(NodeName node, Section job, Optional<ReplicaCatalog> catalog) {
+    Section here = job.with("source", node.value());
+    if (!job.get("target").equals(Optional.of(node.value()))) {
+      return here;
+    }
+    Optional<NodeName> leftBehind =
+        catalog.stream()
+            .flatMap(known -> known.points().stream())
+            .filter(point -> point.complete() && job.id().endsWith("-" + point.job()))
+            .filter(point -> !point.node().equals(node))
+            .max(Comparator.comparingLong(RecoveryPoint::sequence))
+            .map(RecoveryPoint::node);
+    return leftBehind
+        .or(() -> job.get("source").flatMap(NodeName::of).filter(other -> !other.equals(node)))
+        .map(target -> here.with("target", target.value()))
+        .orElse(job);
+  }
+
+  static String noTarget(String job) {
+    return "job '" + job + "' has the VM's own node as its target: delete it and create another";
+  }
+}

@@ -1,0 +1,60 @@
+package org.quorate.guest.replication.job;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What this node remembers of its jobs, in a file that outlives the daemon. */
+final class JobStates {
+  private static final Logger LOG = LoggerFactory.getLogger(JobStates.class);
+  private static final JsonMapper JSON = JsonMapper.shared();
+
+  private final Path file;
+
+  /** By the job's name; written to the file after each change. */
+  private final SortedMap<String, JobState> states = new TreeMap<>();
+
+  JobStates(Path file) {
+    this.file = file;
+    try {
+      states.putAll(
+          JSON.readValue(
+              ReadLimit.DEFAULT.readBytes(file),
+              new TypeReference<SortedMap<String, JobState>>() {}));
+    } catch (NoSuchFileException none) {
+      // The first job of this node comes later.
+    } catch (IOException | JacksonException unreadable) {
+      LOG.warn("{}: {}; the jobs' states begin anew", file, unreadable.getMessage());
+    }
+  }
+
+  synchronized JobState of(String id) {
+    return states.getOrDefault(id, JobState.NEW);
+  }
+
+  synchronized void put(String id, JobState state) throws IOException {
+    states.put(id, state);
+    write();
+  }
+
+  /** Forgets those of all other jobs. */
+  synchronized void retain(Set<String> ids) throws IOException {
+    if (states.keySet().retainAll(ids)) {
+      write();
+    }
+  }
+
+  private void write() throws IOException {
+    DurableFile.writeUnsynced(file, JSON.writeValueAsString(states));
+  }
+}

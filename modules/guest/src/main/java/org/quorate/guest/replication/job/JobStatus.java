@@ -1,0 +1,95 @@
+package org.quorate.guest.replication.job;
+
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.Section;
+import org.quorate.model.replication.GuestReplicas;
+import org.quorate.model.replication.ReplicaState;
+import org.quorate.model.replication.ReplicationJob;
+
+/**
+ * A job as its guest's node sees it now.
+ *
+ * @param job reversed already if the guest has come to its target
+ * @param replicas empty for a job that is being removed or cannot be read
+ */
+public record JobStatus(Section job, JobState state, Optional<GuestReplicas> replicas) {
+  /** Clocks that NTP keeps in step differ by less. */
+  private static final int CLOCK_TOLERANCE_SECONDS = 60;
+
+  /** The replica on its target. */
+  Optional<ReplicaState> replica() {
+    return replicas.flatMap(all -> job.get("target").flatMap(NodeName::of).flatMap(all::on));
+  }
+
+  private boolean needsReplica() {
+    return replicas.filter(GuestReplicas::needsReplica).isPresent();
+  }
+
+  /** Whether the replica is missing, or the guest's disks changed since it was made. */
+  private boolean needsSync() {
+    return needsReplica() && replica().map(ReplicaState::isOutdated).orElse(true);
+  }
+
+  /** Whether the clock was set back since the job last ran. */
+  boolean ranInTheFuture(long now) {
+    return state.lastTry() > now + CLOCK_TOLERANCE_SECONDS;
+  }
+
+  /** When it runs next, in seconds since 1970; empty if it is disabled or cannot be read. */
+  Optional<Long> next(long now) {
+    try {
+      ReplicationJob read = ReplicationJob.of(job);
+      boolean ending = read.removal() != ReplicationJob.Removal.NONE;
+      if (!read.enabled() && !ending) {
+        return Optional.empty();
+      }
+      if (ranInTheFuture(now)) {
+        return Optional.of(now);
+      }
+      if (state.failures() > 0 && !state.wanted()) {
+        return Optional.of(state.retry());
+      }
+      if (state.wanted() || state.lastTry() == 0 || ending || needsSync()) {
+        long pause = state.lastTry() == 0 ? 0 : JobState.PASSED_SECONDS;
+        return Optional.of(state.lastTry() + pause);
+      }
+      LocalDateTime last =
+          LocalDateTime.ofInstant(Instant.ofEpochSecond(state.lastTry()), ZoneId.systemDefault());
+      return read.schedule()
+          .after(last)
+          .map(time -> time.atZone(ZoneId.systemDefault()).toEpochSecond());
+    } catch (InvalidInput unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /** Adds it to a row of the API. The time of the last sync is that of the replica itself. */
+  void into(Map<String, Object> row, NodeName node, long now) {
+    state.into(row);
+    if (needsReplica()) {
+      row.put("last_sync", replica().map(ReplicaState::seconds).orElse(0L));
+    }
+    next(now).ifPresent(time -> row.put("next_sync", time));
+    try {
+      if (ReplicationJob.of(job).target().equals(node)) {
+        row.put("error", JobReversal.noTarget(job.id()));
+      }
+    } catch (InvalidInput unreadable) {
+      row.put("error", String.valueOf(unreadable.getMessage()));
+    }
+    replica()
+        .filter(replica -> !replica.canStart())
+        .ifPresent(
+            replica ->
+                row.putIfAbsent(
+                    replica.isOutdated() ? "error" : "warning",
+                    "no failover to this replica: " + replica.gapsText()));
+    replicas.flatMap(GuestReplicas::imageWarning).ifPresent(why -> row.putIfAbsent("warning", why));
+  }
+}

@@ -1,0 +1,174 @@
+package org.quorate.guest.replication.job;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
+import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.SectionFile;
+
+/** Reads and edits the jobs of {@code replication.cfg}. */
+public final class ReplicationConfig {
+  private static final String REMOVE = "remove_job";
+  private static final String SOURCE = "source";
+
+  /** Where guests and their replicas can be. */
+  public interface Locations {
+    /** The guest's node; empty when there is no such guest. */
+    Optional<NodeName> of(VmId guest) throws IOException;
+
+    boolean isNode(NodeName name);
+  }
+
+  private final SectionFile file;
+  private final Locations locations;
+
+  public ReplicationConfig(SectionFile file, Locations locations) {
+    this.file = file;
+    this.locations = locations;
+  }
+
+  /** All jobs with a valid ID. */
+  public List<Section> list() throws IOException {
+    return file.read().sections().stream()
+        .filter(job -> job.type().equals(ReplicationJob.TYPE) && job.id().matches("[0-9]+-[0-9]+"))
+        .toList();
+  }
+
+  public Section get(String id) throws IOException {
+    return job(file.read(), id);
+  }
+
+  /** The digest of the file, for {@link #update}. */
+  public String digest() throws IOException {
+    return file.digest();
+  }
+
+  /** Creates a job; its source is the guest's current node. */
+  public void create(String id, NodeName target, Map<String, String> options) throws IOException {
+    VmId guest = ReplicationJob.guest(id);
+    NodeName node =
+        locations.of(guest).orElseThrow(() -> new Refused("VM " + guest + " does not exist"));
+    if (!locations.isNode(target)) {
+      throw Refused.parameter("target", "There is no node '" + target + "': see pvecm nodes.");
+    }
+    if (target.equals(node)) {
+      throw Refused.parameter("target", "VM " + guest + " is on '" + node + "' itself.");
+    }
+    if (!options.getOrDefault(SOURCE, node.value()).equals(node.value())) {
+      throw Refused.parameter(SOURCE, "VM " + guest + " is on '" + node + "'.");
+    }
+    Section job =
+        changed(Section.of(ReplicationJob.TYPE, id), options, List.of())
+            .with("target", target.value())
+            .with(SOURCE, node.value());
+    var readable = ReplicationJob.of(job);
+    file.edit(
+        Optional.empty(),
+        config -> {
+          requireNew(config, guest, id, target);
+          return config.with(job);
+        });
+  }
+
+  /**
+   * Sets and removes options of a job.
+   *
+   * @param digest that the file must have; empty for any
+   */
+  public void update(
+      String id, Map<String, String> options, List<String> removed, Optional<String> digest) {
+    file.edit(
+        digest,
+        config -> {
+          Section job = changed(job(config, id), options, removed);
+          var readable = ReplicationJob.of(job);
+          return config.with(job);
+        });
+  }
+
+  /**
+   * Marks a job for removal, which the guest's node carries out.
+   *
+   * @param keep leave the replica on the target
+   * @param force remove the job immediately, and leave the replica
+   */
+  public void delete(String id, boolean keep, boolean force) {
+    file.edit(
+        Optional.empty(),
+        config -> {
+          Section job = job(config, id);
+          return force
+              ? config.without(id)
+              : config.with(job.with(REMOVE, keep ? "local" : "full"));
+        });
+  }
+
+  /** A job as clients read it, also one that cannot be used as it stands in the file. */
+  public static Map<String, Object> row(Section job) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("id", job.id());
+    row.put("type", job.type());
+    row.put("guest", number(job.id().replaceFirst("-.*", "")));
+    row.put("jobnum", number(job.id().replaceFirst(".*-", "")));
+    job.properties().forEach((key, value) -> row.put(key, number(value)));
+    job.get("disable").flatMap(Flag::parse).ifPresent(off -> row.put("disable", off ? 1L : 0L));
+    for (String text : List.of("comment", "schedule")) {
+      job.get(text).ifPresent(value -> row.put(text, value));
+    }
+    return row;
+  }
+
+  private static Object number(String value) {
+    if (value.matches("[0-9]{1,18}")) {
+      return Long.valueOf(value);
+    }
+    return value.matches("[0-9]{1,9}\\.[0-9]{1,9}") ? Double.valueOf(value) : value;
+  }
+
+  private static Section job(SectionConfig config, String id) {
+    return config
+        .section(id)
+        .filter(job -> job.type().equals(ReplicationJob.TYPE))
+        .orElseThrow(() -> new Refused("no such replication job '" + id + "'"));
+  }
+
+  private static void requireNew(SectionConfig config, VmId guest, String id, NodeName target) {
+    if (config.section(id).isPresent()) {
+      throw new Refused("replication job '" + id + "' already exists");
+    }
+    for (Section other : config.sections()) {
+      if (other.id().startsWith(guest + "-")
+          && other.get("target").filter(target.value()::equals).isPresent()) {
+        throw new Refused(
+            "replication job '" + other.id() + "' copies VM " + guest + " to '" + target + "'");
+      }
+    }
+  }
+
+  private static Section changed(
+      Section before, Map<String, String> options, List<String> removed) {
+    Section job = before;
+    for (Map.Entry<String, String> given : options.entrySet()) {
+      String key = given.getKey();
+      String value = given.getValue().replace("\n", " ").strip();
+      boolean off = value.isEmpty() || key.equals("disable") && Flag.isOff(value);
+      job = off ? job.without(key) : job.with(key, value);
+    }
+    for (String key : removed) {
+      if (key.equals("target") || key.equals("type")) {
+        throw new InvalidInput("'" + key + "' cannot be taken away: delete the job");
+      }
+      job = job.without(key);
+    }
+    return job;
+  }
+}

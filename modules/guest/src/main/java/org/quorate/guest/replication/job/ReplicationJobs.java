@@ -1,0 +1,392 @@
+package org.quorate.guest.replication.job;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.replication.nodes.TargetUnreachable;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Section;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.replication.GuestReplicas;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.model.replication.ReplicaLookup;
+import org.quorate.model.replication.ReplicaState;
+import org.quorate.model.replication.ReplicaTimes;
+import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
+import org.quorate.operations.schedule.Job;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the jobs of {@code replication.cfg} when their time has come, for the guests of this node.
+ */
+public final class ReplicationJobs {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicationJobs.class);
+  private static final Duration EVERY = Duration.ofSeconds(5);
+
+  /** They share the node's disks and its network. */
+  private static final int AT_ONCE = 3;
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+
+  private static final int MAX_LOG_BYTES = 1 << 20;
+
+  private final SectionFile file;
+  private final Tree tree;
+  private final NodeName node;
+  private final Guests guests;
+  private final Replicator replicator;
+  private final InstantSource clock;
+  private final Path logs;
+  private final JobStates states;
+
+  /** Set when the jobs were brought up to date; reset by the cleanup that follows. */
+  private final AtomicBoolean cleanupDue = new AtomicBoolean();
+
+  /** The guests that are being copied, with the job that does it; one job of a guest at a time. */
+  private final Map<VmId, String> running = new ConcurrentHashMap<>();
+
+  /**
+   * @param state where the node keeps what it remembers of its jobs
+   */
+  public ReplicationJobs(
+      Tree tree,
+      SectionFile file,
+      NodeName node,
+      Guests guests,
+      Replicator replicator,
+      Path state,
+      InstantSource clock) {
+    this.tree = tree;
+    this.file = file;
+    this.node = node;
+    this.guests = guests;
+    this.replicator = replicator;
+    this.clock = clock;
+    this.logs = state.resolve("replication");
+    this.states = new JobStates(state.resolve("replication.json"));
+  }
+
+  /** Schedules the check for due jobs and the removal of obsolete replicas. */
+  public void schedule(Scheduler scheduler) {
+    // A separate job: a storage that hangs must not stop the jobs on the others.
+    Job cleanup = scheduler.after("replication-cleanup", EVERY, EVERY, this::cleanUp);
+    scheduler.after("replication", EVERY, EVERY, () -> startDue(cleanup));
+  }
+
+  private void cleanUp() throws IOException, InterruptedException {
+    if (cleanupDue.getAndSet(false) && guests.isQuorate()) {
+      guests.replication().cleanUp();
+    }
+  }
+
+  private void startDue(Job cleanup) throws IOException {
+    // Without quorum /etc/pve may be gone, and its jobs with it.
+    if (!guests.isQuorate()) {
+      return;
+    }
+    maintain();
+    cleanupDue.set(true);
+    cleanup.wake();
+    for (Section job : due()) {
+      VmId guest = ReplicationJob.guest(job.id());
+      if (running.size() < AT_ONCE && running.putIfAbsent(guest, job.id()) == null) {
+        Thread.ofVirtual()
+            .name("replication-" + job.id())
+            .start(
+                () -> {
+                  try {
+                    run(job);
+                  } finally {
+                    running.remove(guest);
+                  }
+                });
+      }
+    }
+  }
+
+  /** Reverses the jobs of guests that have arrived, and forgets those of guests that left. */
+  public void maintain() throws IOException {
+    Set<String> ids = new HashSet<>();
+    for (Section job : here()) {
+      ids.add(job.id());
+      var stored = follow(job);
+    }
+    if (guests.isQuorate()) { // else the jobs may only seem to be gone
+      states.retain(ids);
+      publish();
+    }
+  }
+
+  /** The jobs of this node's guests, as they stand in the file. */
+  public List<Section> here() throws IOException {
+    Set<VmId> local = guests.local();
+    List<Section> jobs = new ArrayList<>();
+    for (Section job : file.read().sections()) {
+      if (job.type().equals(ReplicationJob.TYPE) && isOf(local, job)) {
+        jobs.add(job);
+      }
+    }
+    return jobs;
+  }
+
+  private static boolean isOf(Set<VmId> local, Section job) {
+    try {
+      return local.contains(ReplicationJob.guest(job.id()));
+    } catch (InvalidInput noJob) {
+      return false;
+    }
+  }
+
+  /** Those whose time has come, the one that waited longest first. */
+  public List<Section> due() throws IOException {
+    long now = clock.instant().getEpochSecond();
+    List<JobStatus> due = new ArrayList<>();
+    for (JobStatus status : statuses(here())) {
+      // A replica of an earlier release has no identities until it was synced once more.
+      boolean upgraded = status.state().subject() == null;
+      if (status.next(now).filter(time -> time <= now || upgraded).isPresent()) {
+        due.add(status);
+      }
+    }
+    due.sort(Comparator.comparing(status -> status.state().lastTry()));
+    return due.stream().map(JobStatus::job).toList();
+  }
+
+  public List<JobStatus> statuses(List<Section> jobs) throws IOException {
+    if (jobs.isEmpty()) {
+      return List.of();
+    }
+    ReplicaLookup lookup = catalogs().lookup();
+    List<JobStatus> statuses = new ArrayList<>();
+    for (Section section : jobs) {
+      VmId guest = ReplicationJob.guest(section.id());
+      Optional<ReplicaCatalog> catalog = catalogs().read(guest);
+      Section job = JobReversal.on(node, section, catalog);
+      Optional<GuestReplicas> replicas = lookup.of(guest, node);
+      JobState state = states.of(job.id());
+      long created = replicas.map(all -> all.disks().createdSeconds()).orElse(0L);
+      boolean current =
+          state.subject() == null
+              ? catalog.isEmpty() && state.lastTry() >= created
+              : subject(job, catalog).equals(state.subject());
+      statuses.add(new JobStatus(job, current ? state : JobState.NEW, replicas));
+    }
+    return statuses;
+  }
+
+  /** The row of the API for a job. */
+  public Map<String, Object> row(JobStatus status) {
+    Map<String, Object> row = ReplicationConfig.row(status.job());
+    row.put("vmtype", GuestType.VM.apiName());
+    status.into(row, node, clock.instant().getEpochSecond());
+    if (running.containsValue(status.job().id())) {
+      row.put("pid", ProcessHandle.current().pid());
+    }
+    return row;
+  }
+
+  private ReplicaCatalogs catalogs() {
+    return guests.replication().catalogs();
+  }
+
+  private static String subject(Section job, Optional<ReplicaCatalog> catalog) {
+    return catalog.map(ReplicaCatalog::identity).orElse("")
+        + " "
+        + job.get("target").orElse("")
+        + job.get("remove_job").map(how -> " " + how).orElse("");
+  }
+
+  /** Changes a job's state, which is reset if it was about another guest or target. */
+  private void change(Section job, String subject, UnaryOperator<JobState> change)
+      throws IOException {
+    synchronized (states) {
+      JobState state = states.of(job.id());
+      boolean current = subject.equals(state.subject());
+      states.put(job.id(), change.apply(current ? state : JobState.NEW).about(subject));
+    }
+  }
+
+  /** The subject of a job's state from now on; its guest gets an identity if it has none. */
+  private String identify(Section job) throws IOException {
+    return subject(job, guests.replication().register(ReplicationJob.guest(job.id())));
+  }
+
+  public void scheduleNow(Section section) throws IOException {
+    Section job = follow(section);
+    change(job, identify(job), JobState::now);
+  }
+
+  /** What it said when it last ran. */
+  public List<String> log(String id) throws IOException {
+    try {
+      return ReadLimit.DEFAULT.readLines(logs.resolve(id));
+    } catch (NoSuchFileException none) {
+      return List.of();
+    }
+  }
+
+  /** Runs one, whatever comes of it is in its state. */
+  public void run(Section section) {
+    String id = section.id();
+    long began = clock.millis();
+    Section job = section;
+    String subject = subject(section, Optional.empty());
+    try {
+      boolean setBack = statuses(List.of(job)).getFirst().ranInTheFuture(began / 1000);
+      job = follow(job);
+      subject = identify(job);
+      change(job, subject, state -> state.begun(began / 1000));
+      Files.createDirectories(logs);
+      try (PrintWriter log =
+          new PrintWriter(Files.newBufferedWriter(logs.resolve(id), StandardCharsets.UTF_8))) {
+        Progress progress = new Lines(log, clock);
+        progress.line(id + ": start replication job");
+        if (setBack) {
+          progress.warn("the last run lies in the future: the clock went back");
+        }
+        try {
+          run(job, subject, progress, began);
+          progress.line(id + ": end replication job");
+        } catch (IOException | InvalidInput | Refused failed) {
+          progress.line(id + ": end replication job with error: " + failed.getMessage());
+          throw failed;
+        }
+      }
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException failed) {
+      fail(job, subject, failed);
+    }
+  }
+
+  /** The job as it has to be on this node; {@code replication.cfg} says so afterwards. */
+  private Section follow(Section section) throws IOException {
+    VmId guest = ReplicationJob.guest(section.id());
+    Section stored = file.read().section(section.id()).orElse(section);
+    if (JobReversal.on(node, stored, catalogs().read(guest)).equals(stored)) {
+      return stored;
+    }
+    // A new catalog finds the replicas of an earlier release by the job's former direction.
+    Optional<ReplicaCatalog> catalog = guests.replication().register(guest);
+    if (catalog.isEmpty()) {
+      return stored; // the guest has left again
+    }
+    file.edit(
+        Optional.empty(),
+        config ->
+            config
+                .section(section.id())
+                .map(now -> config.with(JobReversal.on(node, now, catalog)))
+                .orElse(config));
+    return JobReversal.on(node, stored, catalog);
+  }
+
+  private void run(Section section, String subject, Progress progress, long began)
+      throws IOException, InterruptedException {
+    ReplicationJob job = ReplicationJob.of(section);
+    boolean hasTarget = !job.target().equals(node);
+    if (job.removal() == ReplicationJob.Removal.NONE) {
+      if (!hasTarget) {
+        throw new InvalidInput(JobReversal.noTarget(job.id()));
+      }
+      Optional<Long> moment = replicator.copy(job, progress);
+      double seconds = (clock.millis() - began) / 1000.0;
+      change(
+          section,
+          subject,
+          state -> moment.map(time -> state.done(time, seconds)).orElseGet(state::passed));
+    } else {
+      if (job.removal() == ReplicationJob.Removal.FULL && hasTarget) {
+        replicator.remove(job, progress);
+      }
+      file.edit(Optional.empty(), config -> config.without(job.id()));
+      change(section, "", state -> JobState.NEW);
+    }
+    publish();
+  }
+
+  /** Keeps the file up to date from which HA managers of earlier releases learn of replicas. */
+  private synchronized void publish() throws IOException {
+    List<ReplicaTimes.Replica> replicas = new ArrayList<>();
+    for (JobStatus status : statuses(here())) {
+      status
+          .replica()
+          .filter(ReplicaState::canStart)
+          .map(one -> new ReplicaTimes.Replica(status.job().id(), one.node(), one.seconds()))
+          .ifPresent(replicas::add);
+    }
+    String text = ReplicaTimes.text(replicas);
+    if (!tree.read(ReplicaTimes.path(node)).orElse("").equals(text)) {
+      tree.write(ReplicaTimes.path(node), text);
+    }
+  }
+
+  private void fail(Section job, String subject, Exception failed) {
+    String why = String.valueOf(failed.getMessage()).strip().replaceAll("\\s*\\R\\s*", "; ");
+    boolean away = failed.getCause() instanceof TargetUnreachable;
+    LOG.warn("replication job {}: {}", job.id(), why);
+    try {
+      change(job, subject, state -> away ? state.away(why) : state.failed(why));
+    } catch (IOException unwritable) {
+      LOG.warn("replication job {}: {}", job.id(), unwritable.getMessage());
+    }
+  }
+
+  /** A job's log, a line for each thing with its time, no longer than makes sense. */
+  private static final class Lines implements Progress {
+    private final PrintWriter log;
+    private final InstantSource clock;
+    private int bytes;
+
+    Lines(PrintWriter log, InstantSource clock) {
+      this.log = log;
+      this.clock = clock;
+    }
+
+    @Override
+    public synchronized void line(String text) {
+      bytes += text.length();
+      if (bytes < MAX_LOG_BYTES) {
+        LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
+        log.println(TIME.format(now) + " " + text);
+        log.flush();
+      }
+    }
+
+    @Override
+    public void warn(String text) {
+      line("WARN: " + text);
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package org.quorate.guest.backup.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A line of vzdump.cron either becomes the job that it describes, or a notice. */
+class CronJobsTest {
+  @Test
+  void aCommandBecomesTheOptionsOfAJob() {
+    CronJobs cron =
+        CronJobs.parse(
+            """
+            PATH="/usr/sbin:/usr/bin:/sbin:/bin"
+
+            #0 1 * * * root vzdump 99
+            0 2 * * *    root vzdump 100 101 --storage=nas -mode stop --quiet \
+            --notes-template 'it'\\''s {{vmid}}' >/dev/null 2>&1
+            """);
+    assertThat(cron.notices()).isEmpty();
+    assertThat(cron.jobs()).hasSize(1);
+    assertThat(cron.jobs().getFirst().properties())
+        .isEqualTo(
+            Map.of(
+                "schedule", "2:0",
+                "vmid", "100,101",
+                "storage", "nas",
+                "mode", "stop",
+                "quiet", "1",
+                "notes-template", "it's {{vmid}}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          30 22 * * 1-3   | mon,tue,wed 22:30
+          0 0 * * 6,7     | sun,sat 0:0
+          0 0 * * fri-sun | sun,fri,sat 0:0
+          */15 8-17 * * * | 8..17:*/15
+          5 4 1,15 1-6 *  | *-1..6-1,15 4:5
+          """)
+  void timesBecomeSchedules(String time, String schedule) {
+    assertThat(CronJobs.parse(time + " root vzdump 100").jobs().getFirst().get("schedule"))
+        .contains(schedule);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "0 2 * * * root vzdump 100 && sync",
+        "0 2 * * * root vzdump $GUESTS",
+        "0 2 * * * root vzdump --notes-template 'open",
+        "0 2 * * * root rsync a b",
+        "0 2 * * * nobody vzdump 100",
+        "0 2 1 * 1 root vzdump 100",
+        "0 25 * * * root vzdump 100",
+        "0 2 * * 8 root vzdump 100",
+        "@daily root vzdump 100"
+      })
+  void whatIsNotUnderstoodIsReportedAndNotRun(String line) {
+    CronJobs cron = CronJobs.parse("\n" + line);
+    assertThat(cron.jobs()).isEmpty();
+    assertThat(cron.notices()).singleElement().matches(notice -> notice.line() == 2);
+  }
+}

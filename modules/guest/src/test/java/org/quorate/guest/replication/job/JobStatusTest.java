@@ -1,0 +1,204 @@
+package org.quorate.guest.replication.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
+import org.quorate.storage.node.Storages;
+
+/** What a job's status says and when it runs, as its guest, its disks and the clock change. */
+class JobStatusTest {
+  private static final NodeName NODE1 = new NodeName("node1");
+  private static final NodeName NODE2 = new NodeName("node2");
+  private static final VmId VM = new VmId(100);
+  private static final String DISK = "scsi0: tank:100/vm-100-disk-0.raw,size=1G\n";
+
+  @TempDir private Path dir;
+  private Instant now = Instant.parse("2026-12-22T10:00:00Z");
+  private ConfigStore store;
+  private ReplicationJobs jobs;
+  private int syncs;
+
+  @BeforeEach
+  void aGuestWithAWeeklyJob() throws Exception {
+    Path pve = Files.createDirectories(dir.resolve("pve"));
+    Files.createDirectories(pve.resolve("nodes/node2"));
+    job("node2", "node1");
+    store = new ConfigStore(pve.resolve("nodes"), NODE1);
+    store.create(VM, config(DISK));
+    Tree tree = new Tree(pve, Tree.LIMIT);
+    jobs =
+        new ReplicationJobs(
+            tree,
+            new SectionFile(tree, (path, edit) -> edit.call(), ReplicationJob.FILE),
+            NODE1,
+            new Guests(
+                GuestSettings.of(NODE1, pve, dir.resolve("run")),
+                new Storages(pve.resolve("storage.cfg"), NODE1)),
+            new CatalogOnly(),
+            dir.resolve("state"),
+            () -> now);
+  }
+
+  private void job(String target, String source) throws IOException {
+    Files.writeString(
+        dir.resolve("pve/replication.cfg"),
+        "local: 100-0\n\ttarget %s\n\tsource %s\n\tschedule sun 03:00\n".formatted(target, source));
+  }
+
+  private static VmConfig config(String text) {
+    return VmConfig.parse(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Records a sync without copying anything. */
+  private final class CatalogOnly implements Replicator {
+    @Override
+    public Optional<Long> copy(ReplicationJob job, Progress progress) throws IOException {
+      Map<String, Long> bytes = new HashMap<>();
+      for (var disk :
+          store.catalogs().lookup().disks(store.read(VM).orElseThrow().text()).disks()) {
+        bytes.put(disk.volume(), disk.bytes());
+      }
+      String id = ReplicaCatalogs.random();
+      store
+          .catalogs()
+          .change(
+              VM,
+              catalog ->
+                  catalog
+                      .identifying(bytes.keySet(), ReplicaCatalogs::random)
+                      .sending(job.target(), job.number(), id, now.getEpochSecond(), bytes)
+                      .reported(job.target(), Optional.of(id), bytes.keySet()));
+      syncs++;
+      return Optional.of(now.getEpochSecond());
+    }
+
+    @Override
+    public void remove(ReplicationJob job, Progress progress) {
+      throw new AssertionError("no job is removed");
+    }
+  }
+
+  /** Lets half a minute pass, and returns how many jobs ran. */
+  private int tick() throws IOException {
+    now = now.plusSeconds(30);
+    int before = syncs;
+    jobs.maintain();
+    jobs.due().forEach(jobs::run);
+    return syncs - before;
+  }
+
+  private Map<String, Object> status() throws IOException {
+    return jobs.row(jobs.statuses(jobs.here()).getFirst());
+  }
+
+  private Path published() {
+    return dir.resolve("pve/nodes/node1/replicas");
+  }
+
+  @Test
+  void aNewGuestInheritsNothingFromADestroyedOneWithItsId() throws Exception {
+    tick();
+    assertThat(status()).containsEntry("last_sync", now.getEpochSecond());
+
+    assertThat(published()).hasContent("100-0 node2 " + now.getEpochSecond());
+
+    store.delete(VM);
+    store.create(VM, config(DISK));
+
+    assertThat(status()).containsEntry("last_sync", 0L).containsEntry("last_try", 0L);
+    assertThat(published()).isEmptyFile();
+    assertThat(tick()).isOne();
+  }
+
+  @Test
+  void aNewDiskIsNamedAndSyncedSoon() throws Exception {
+    tick();
+    assertThat(tick()).isZero();
+
+    store.write(VM, config(DISK + "scsi1: tank:100/vm-100-disk-1.raw,size=1G\n"));
+
+    assertThat(status())
+        .containsEntry("error", "no failover to this replica: scsi1 is not in the replica");
+    jobs.maintain();
+    assertThat(published()).as("nor does an HA manager of an earlier release use it").isEmptyFile();
+    assertThat(tick()).isOne();
+    assertThat(status()).doesNotContainKey("error");
+  }
+
+  @Test
+  void aDiskThatIsNeverReplicatedIsAWarningAndCausesNoExtraSyncs() throws Exception {
+    store.write(VM, config(DISK + "scsi1: tank:100/vm-100-disk-1.raw,replicate=0\n"));
+    tick();
+
+    assertThat(status())
+        .containsEntry("warning", "no failover to this replica: scsi1 has replicate=0")
+        .doesNotContainKey("error");
+    assertThat(tick()).isZero();
+  }
+
+  @Test
+  void aJobIsReversedAsSoonAsItsGuestHasMigratedToItsTarget() throws Exception {
+    tick();
+    long left = now.getEpochSecond();
+    job("node1", "node2");
+
+    assertThat(status()).containsEntry("target", "node2").containsEntry("last_sync", left);
+    jobs.maintain();
+    assertThat(dir.resolve("pve/replication.cfg"))
+        .content()
+        .contains("target node2\n\tsource node1");
+  }
+
+  @Test
+  void aJobWithNoOtherNodeIsNeverOk() throws Exception {
+    job("node1", "node1");
+
+    assertThat(status().get("error")).asString().contains("own node as its target");
+    assertThat(tick()).isZero();
+  }
+
+  @Test
+  void aJobRunsAtOnceAfterTheClockWasSetBack() throws Exception {
+    tick();
+    now = now.minus(Duration.ofDays(1));
+
+    assertThat(tick()).isOne();
+
+    assertThat(jobs.log("100-0")).anyMatch(line -> line.contains("the clock went back"));
+    assertThat(status()).containsEntry("last_sync", now.getEpochSecond());
+    assertThat(tick()).isZero();
+  }
+
+  @Test
+  void aReplicaOfAnEarlierReleaseCountsOnlyUntilTheDisksChange() throws Exception {
+    Files.writeString(published(), "100-0 " + NODE2 + " 1000\n");
+    assertThat(status()).containsEntry("last_sync", 1000L).doesNotContainKey("error");
+
+    store.write(VM, config(DISK + "scsi1: tank:100/vm-100-disk-1.raw,size=1G\n"));
+
+    assertThat(status()).containsEntry("last_sync", 1000L);
+    assertThat(status().get("error")).asString().contains("scsi1 is not in the replica");
+  }
+}
