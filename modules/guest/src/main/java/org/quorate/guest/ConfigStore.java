@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -22,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -44,8 +46,8 @@ public class ConfigStore {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private static final Pattern FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
-  private static final String GUESTS = "qemu-server";
-  private static final String CONTAINERS = "lxc";
+  private static final String GUESTS = GuestType.VM.directory();
+  private static final String CONTAINERS = GuestType.CONTAINER.directory();
 
   private final Path nodes;
   private final NodeName node;
@@ -87,7 +89,7 @@ public class ConfigStore {
   /** Makes this node's directories, the one of containers too; those that are there are fine. */
   public void makeDirectory() throws IOException {
     Files.createDirectories(nodes.resolve(node.value()).resolve(GUESTS));
-    Files.createDirectories(nodes.resolve(node.value()).resolve("lxc"));
+    Files.createDirectories(nodes.resolve(node.value()).resolve(CONTAINERS));
   }
 
   /** The guests whose configuration is this node's. */
@@ -258,5 +260,14 @@ public class ConfigStore {
   /** The configuration of a guest of this or another node; refused when none has it. */
   public VmConfig requireOnAnyNode(VmId vmid) throws IOException {
     return readOnAnyNode(vmid).orElseThrow(() -> new Refused("VM " + vmid + " does not exist"));
+  }
+
+  /** The configurations of the VMs of all nodes. */
+  public Map<VmId, VmConfig> readAll() throws IOException {
+    Map<VmId, VmConfig> all = new TreeMap<>();
+    for (Map.Entry<VmId, NodeName> guest : everywhere().entrySet()) {
+      read(guest.getValue(), guest.getKey()).ifPresent(one -> all.put(guest.getKey(), one));
+    }
+    return all;
   }
 }

@@ -93,8 +93,22 @@ public final class Ownership {
     }
   }
 
-  /** Refuses what has no chance now, without waiting. */
-  public void requireQuorum(String undone) {
+  /** The beginning of the message that refuses a start. */
+  public static String notStarted(VmId vmid) {
+    return "VM " + vmid + " is not started";
+  }
+
+  /** Refuses the start of this guest at once if the node has no quorum. */
+  public void requireQuorumToStart(VmId vmid) {
+    requireQuorum(notStarted(vmid));
+  }
+
+  /** Refuses the start of any guest at once if the node has no quorum. */
+  public void requireQuorumToStart() {
+    requireQuorum("guests are not started");
+  }
+
+  private void requireQuorum(String undone) {
     Quorum.View view = quorum.look();
     if (view.state() == Quorum.State.MISSING) {
       throw refusal(undone, view);

@@ -1,7 +1,7 @@
 /**
- * Virtual machines on this node. {@link org.quorate.guest.Guests} is the door; what is decided lies
- * in {@code config} and {@code qemu} (pure), what is touched in {@code files}, {@code network},
- * {@code process} and {@code qmp}.
+ * What applies to every type of guest: configuration files, locks, ownership, the boot queue and
+ * {@link org.quorate.guest.GuestDriver}. Each capability of QEMU VMs has its own subpackage; {@code
+ * vm} connects them and is the entry point.
  */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest;

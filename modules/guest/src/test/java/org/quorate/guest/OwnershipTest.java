@@ -55,7 +55,7 @@ class OwnershipTest {
             new Storages(dir.resolve("pve/storage.cfg"), NODE1),
             Cluster.ALONE,
             new Played());
-    guests.create(VM, Map.of("memory", "16"), Progress.SILENT);
+    guests.creation().create(VM, Map.of("memory", "16"), Progress.SILENT);
   }
 
   /** The cluster as the test plays it. */
@@ -85,7 +85,7 @@ class OwnershipTest {
   }
 
   private void start() throws IOException, InterruptedException {
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   private void moveTheFile() {
@@ -102,8 +102,8 @@ class OwnershipTest {
 
   @AfterEach
   void nothingIsLeftRunning() throws Exception {
-    if (guests.running(VM)) {
-      guests.stop(VM, true, Progress.SILENT);
+    if (guests.driver().running(VM)) {
+      guests.driver().stop(VM, true, Progress.SILENT);
     }
   }
 
@@ -113,14 +113,15 @@ class OwnershipTest {
     assertThatThrownBy(this::start)
         .isInstanceOf(Refused.class)
         .hasMessage("VM 210 is not started: the nodes are apart");
-    assertThatThrownBy(() -> guests.requireQuorum(VM)).isInstanceOf(Refused.class);
-    assertThat(guests.running(VM)).isFalse();
+    assertThatThrownBy(() -> guests.ownership().requireQuorumToStart(VM))
+        .isInstanceOf(Refused.class);
+    assertThat(guests.driver().running(VM)).isFalse();
   }
 
   @Test
   void aNodeThatIsCutOffDestroysNothing() throws Exception {
     says(State.MISSING);
-    assertThatThrownBy(() -> guests.destroy(VM, false, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().destroy(VM, false, false, Progress.SILENT))
         .isInstanceOf(Refused.class)
         .hasMessage("VM 210 is not destroyed: the nodes are apart");
     assertThat(guests.config(VM).get("memory")).contains("16");
@@ -132,21 +133,21 @@ class OwnershipTest {
     assertThatThrownBy(this::start)
         .isInstanceOf(Refused.class)
         .hasMessageContaining("it still runs on node 'node2', although its configuration is here");
-    assertThat(guests.running(VM)).isFalse();
+    assertThat(guests.driver().running(VM)).isFalse();
   }
 
   @Test
   void aStartWaitsForFilesThatAreBeingExchanged() throws Exception {
     says(State.SETTLING, State.SETTLING, State.PRESENT);
     start();
-    assertThat(guests.running(VM)).isTrue();
+    assertThat(guests.driver().running(VM)).isTrue();
   }
 
   @Test
   void theHaManagersStartOutlastsAMomentWithoutQuorum() throws Exception {
     says(State.MISSING, State.MISSING, State.PRESENT);
-    guests.start(VM, false, false, true, Progress.SILENT);
-    assertThat(guests.running(VM)).isTrue();
+    guests.driver().start(VM, new StartOptions(false, false, true), Progress.SILENT);
+    assertThat(guests.driver().running(VM)).isTrue();
   }
 
   @Test
@@ -162,7 +163,7 @@ class OwnershipTest {
     assertThatThrownBy(this::start)
         .isInstanceOf(Refused.class)
         .hasMessageContaining("was ended again: while it was being started this node lost quorum");
-    assertThat(guests.running(VM)).isFalse();
+    assertThat(guests.driver().running(VM)).isFalse();
   }
 
   @Test
@@ -172,32 +173,32 @@ class OwnershipTest {
     assertThatThrownBy(this::start)
         .isInstanceOf(Refused.class)
         .hasMessageContaining("it moved to another node");
-    assertThat(guests.running(VM)).isFalse();
+    assertThat(guests.driver().running(VM)).isFalse();
   }
 
   @Test
   void aRebootThatCouldNotEndIsNotBegun() throws Exception {
     start();
     says(State.MISSING);
-    assertThatThrownBy(() -> guests.reboot(VM, Duration.ZERO, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().reboot(VM, Duration.ZERO, Progress.SILENT))
         .isInstanceOf(Refused.class);
-    assertThat(guests.running(VM)).isTrue();
+    assertThat(guests.driver().running(VM)).isTrue();
   }
 
   @Test
   void aGuestWhoseFileWasMovedAwayMeanwhileIsFoundAndCanBeStopped() throws Exception {
     start();
-    assertThat(guests.misplaced()).isEmpty();
+    assertThat(guests.misplaced().find()).isEmpty();
     says(State.MISSING);
     moveTheFile();
-    assertThat(guests.misplaced()).as("while the node is cut off").isEmpty();
+    assertThat(guests.misplaced().find()).as("while the node is cut off").isEmpty();
     says(State.PRESENT);
-    assertThat(guests.misplaced()).isEqualTo(Map.of(VM, Optional.of(NODE2)));
+    assertThat(guests.misplaced().find()).isEqualTo(Map.of(VM, Optional.of(NODE2)));
 
-    guests.requireHere(VM);
-    guests.stop(VM, false, Progress.SILENT);
-    assertThat(guests.misplaced()).isEmpty();
-    assertThatThrownBy(() -> guests.requireHere(VM))
+    guests.misplaced().requireHere(VM);
+    guests.driver().stop(VM, false, Progress.SILENT);
+    assertThat(guests.misplaced().find()).isEmpty();
+    assertThatThrownBy(() -> guests.misplaced().requireHere(VM))
         .hasMessage("VM 210 is on node 'node2', not on 'node1'");
   }
 }

@@ -49,7 +49,7 @@ public final class StoppedGuests {
   }
 
   public void create(VmId vmid, Map<String, String> options) throws Exception {
-    guests.create(vmid, options, Progress.SILENT);
+    guests.creation().create(vmid, options, Progress.SILENT);
   }
 
   /** What operations on its guests work with. */

@@ -96,8 +96,8 @@ public abstract class TwoNodes {
     source = node(NODE1, "run1");
     destination = node(NODE2, "run2");
     way.set(new Direct(destination));
-    source.create(VM, Map.of("memory", "16", "virtio0", "store:0.01"), Progress.SILENT);
-    source.start(VM, false, Progress.SILENT);
+    source.creation().create(VM, Map.of("memory", "16", "virtio0", "store:0.01"), Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   public Guests guests(NodeName node) {
@@ -149,7 +149,7 @@ public abstract class TwoNodes {
   public record Direct(Guests there) implements Target {
     @Override
     public List<String> obstacles(VmId vmid, boolean running) throws IOException {
-      return surely(() -> there.obstacles(vmid, running));
+      return surely(() -> there.launchPlanner().obstacles(vmid, running));
     }
 
     @Override
@@ -159,13 +159,13 @@ public abstract class TwoNodes {
 
     @Override
     public Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
-      return there.findVolume(vmid, volume);
+      return there.volumeLookup().find(vmid, volume);
     }
 
     @Override
     public StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
         throws IOException {
-      return surely(() -> there.migrations().prepare(migration, hardware, options));
+      return surely(() -> there.liveMigration().prepare(migration, hardware, options));
     }
 
     @Override
@@ -173,34 +173,34 @@ public abstract class TwoNodes {
         throws IOException {
       surely(
           () -> {
-            there.migrations().makeRoom(migration, rooms);
+            there.liveMigration().makeRoom(migration, rooms);
             return true;
           });
     }
 
     @Override
     public int openDisks(Migration migration) throws IOException {
-      return surely(() -> there.migrations().openDisks(migration));
+      return surely(() -> there.liveMigration().openDisks(migration));
     }
 
     @Override
     public Set<String> zeroedDisks(Migration migration) throws IOException {
-      return there.migrations().zeroedDisks(migration);
+      return there.liveMigration().zeroedDisks(migration);
     }
 
     @Override
     public void tell(Migration migration) throws IOException {
-      there.migrations().tell(migration.vmid(), migration.id());
+      there.liveMigration().tell(migration.vmid(), migration.id());
     }
 
     @Override
     public Resumption resume(Migration migration) throws IOException {
-      return surely(() -> there.migrations().resume(migration.vmid(), migration.id(), true));
+      return surely(() -> there.liveMigration().resume(migration.vmid(), migration.id(), true));
     }
 
     @Override
     public boolean drop(Migration migration) throws IOException {
-      return surely(() -> there.migrations().drop(migration.vmid(), migration.id()));
+      return surely(() -> there.liveMigration().drop(migration.vmid(), migration.id()));
     }
 
     private interface Work<T> {
@@ -268,15 +268,15 @@ public abstract class TwoNodes {
   @AfterEach
   public void nothingIsLeftRunning() throws Exception {
     for (Guests guests : List.of(source, destination)) {
-      NodeName owner = guests.everywhere().get(VM);
+      NodeName owner = guests.configs().everywhere().get(VM);
       boolean ours = owner != null && owner.equals(NODE1) == guests.equals(source);
-      if (ours || guests.running(VM)) {
-        guests.stop(VM, true, Progress.SILENT);
+      if (ours || guests.driver().running(VM)) {
+        guests.driver().stop(VM, true, Progress.SILENT);
       }
     }
   }
 
   public static String state(Guests node) throws Exception {
-    return node.status(VM).run().map(GuestStatus.Run::qmpStatus).orElse("stopped");
+    return node.driver().status(VM).run().map(GuestStatus.Run::qmpStatus).orElse("stopped");
   }
 }

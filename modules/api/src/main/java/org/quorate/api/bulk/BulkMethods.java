@@ -46,7 +46,7 @@ public final class BulkMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
-    BulkRights rights = new BulkRights(guests.guests()::local);
+    BulkRights rights = new BulkRights(guests.guests().driver()::local);
     return List.of(
         method(
             "startall",

@@ -58,8 +58,8 @@ record BulkRights(Candidates all) {
         call -> {
           if (call.flag("to-disk", true)) {
             GuestSelection selection = BulkMethods.selection(call, false);
-            SortedSet<VmId> affected = new TreeSet<>(guests.runningHere());
-            affected.retainAll(guests.local());
+            SortedSet<VmId> affected = new TreeSet<>(guests.driver().runningHere());
+            affected.retainAll(guests.driver().local());
             for (VmId vmid : affected) {
               if (selection.has(vmid)) {
                 new GuestRights(guests).requireStateStorage(call, vmid);

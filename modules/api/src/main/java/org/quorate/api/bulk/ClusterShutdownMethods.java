@@ -144,7 +144,7 @@ public final class ClusterShutdownMethods implements MethodSet {
     SortedMap<NodeName, Boolean> online = new TreeMap<>();
     info.nodes().forEach(node -> online.put(node.name(), node.member()));
     online.put(info.node(), true);
-    SortedMap<VmId, NodeName> homes = guests.guests().everywhere();
+    SortedMap<VmId, NodeName> homes = guests.guests().configs().everywhere();
     Map<VmId, Startup> startups = new HashMap<>();
     homes.forEach((vmid, node) -> startups.put(vmid, ShutdownOrder.startup(tree, node, vmid)));
     OrderFile order = OrderFile.parse(tree.read(OrderFile.PATH).orElse(""));

@@ -275,7 +275,7 @@ public final class ApiDaemon implements AutoCloseable {
             programs,
             () -> members(cluster),
             REJOIN_LIMIT,
-            log -> guests.cables().repair(log));
+            log -> guests.nics().repair(log));
     methods.add(new NetworkMethods(Path.of("/"), network));
     methods.add(new NetworkChanges(network, reload));
     methods.add(new SystemMethods(Path.of("/"), programs));
@@ -448,7 +448,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(
         new ClusterShutdownMethods(nodeGuests, shutdownMark, cluster::info, tree, this::asked));
 
-    methods.add(new ClusterBulkMethods(guests::everywhere, this::asked));
+    methods.add(new ClusterBulkMethods(guests.configs()::everywhere, this::asked));
     Path nodeConfig = guestSettings.nodes().resolve(settings.node().value()).resolve("config");
     BootStart bootStart =
         new BootStart(
@@ -478,11 +478,11 @@ public final class ApiDaemon implements AutoCloseable {
         .watch(scheduler, guests);
     SharedMemory.watch(scheduler, guests.machines(), nodeConfig);
     new GuestNetwork(line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
-        .watch(scheduler, guests.cables());
+        .watch(scheduler, guests.nics());
     new PausedGuests(
             line -> clusterLog(clusterFs, SYSLOG_ERROR, line),
             line -> clusterLog(clusterFs, SYSLOG_INFO, line))
-        .watch(scheduler, guests.standstills(), publisher::wake);
+        .watch(scheduler, guests.pauses(), publisher::wake);
     watching =
         List.of(
             WitnessWatch.start(settings.etcPve(), settings.node(), clusterFs),
@@ -602,14 +602,14 @@ public final class ApiDaemon implements AutoCloseable {
     if (!Files.exists(etcPve.resolve(".version"))) {
       throw new IOException(etcPve + " is not mounted");
     }
-    return guests.everywhere().keySet();
+    return guests.configs().everywhere().keySet();
   }
 
   private static ReplicationConfig.Locations places(Guests guests, ClusterFsView cluster) {
     return new ReplicationConfig.Locations() {
       @Override
       public Optional<NodeName> of(VmId guest) throws IOException {
-        return Optional.ofNullable(guests.everywhere().get(guest));
+        return Optional.ofNullable(guests.configs().everywhere().get(guest));
       }
 
       @Override

@@ -60,7 +60,7 @@ final class LocalGuests implements GuestStates {
   /** Who moves a guest's file here by hand expects its directory. */
   private boolean hasDirectory() {
     try {
-      guests.makeDirectory();
+      guests.configs().makeDirectory();
       return true;
     } catch (IOException later) {
       LOG.debug("the guests' directory waits for quorum: {}", later.getMessage());
@@ -82,7 +82,7 @@ final class LocalGuests implements GuestStates {
   public Map<VmId, Map<String, Object>> now() {
     Map<VmId, Map<String, Object>> out = new TreeMap<>();
     try {
-      for (GuestStatus guest : guests.list()) {
+      for (GuestStatus guest : guests.driver().list()) {
         if (guest.run().isEmpty() && guest.reason().isPresent()) {
           out.put(
               guest.vmid(),
@@ -98,7 +98,11 @@ final class LocalGuests implements GuestStates {
                 });
       }
       // Whoever has their configuration must not start them while they run here.
-      guests.misplaced().keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
+      guests
+          .misplaced()
+          .find()
+          .keySet()
+          .forEach(vmid -> out.put(vmid, Map.of("status", "running")));
     } catch (IOException unreadable) {
       LOG.debug("guests: {}", unreadable.getMessage());
     } catch (InterruptedException stop) {

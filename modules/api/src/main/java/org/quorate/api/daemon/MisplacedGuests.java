@@ -42,7 +42,7 @@ final class MisplacedGuests {
         "misplaced-guests",
         LOOK_EVERY,
         LOOK_EVERY,
-        () -> look(guests.misplaced(), System.nanoTime()));
+        () -> look(guests.misplaced().find(), System.nanoTime()));
   }
 
   void look(SortedMap<VmId, Optional<NodeName>> found, long nowNanos) {

@@ -73,7 +73,7 @@ public final class ConsoleMethods implements MethodSet {
 
   private Object screen(Call call) throws IOException {
     requireRunning(call.vmid());
-    Path socket = guests.screen(call.vmid());
+    Path socket = guests.consoles().screen(call.vmid());
     if (!Files.exists(socket)) {
       throw ApiException.failed(
           "VM "
@@ -93,8 +93,8 @@ public final class ConsoleMethods implements MethodSet {
     requireRunning(vmid);
     for (int port = 0; port < 4; port++) {
       boolean meant = call.optional("serial").map(("serial" + port)::equals).orElse(true);
-      if (meant && Files.exists(guests.serial(vmid, port))) {
-        return promised(call, new ConsoleTarget.SerialPort(guests.serial(vmid, port)));
+      if (meant && Files.exists(guests.consoles().serial(vmid, port))) {
+        return promised(call, new ConsoleTarget.SerialPort(guests.consoles().serial(vmid, port)));
       }
     }
     throw ApiException.failed(
@@ -106,15 +106,15 @@ public final class ConsoleMethods implements MethodSet {
   }
 
   private void requireRunning(VmId vmid) throws IOException {
-    guests.requireHere(vmid);
-    if (!guests.running(vmid)) {
+    guests.misplaced().requireHere(vmid);
+    if (!guests.driver().running(vmid)) {
       throw ApiException.failed("VM " + vmid + " not running");
     }
   }
 
   private Map<String, Object> promised(Call call, ConsoleTarget shown) {
     Map<String, Object> answer = consoles.offer(call, call.vmid().toString(), shown);
-    answer.put("cert", guests.authority());
+    answer.put("cert", guests.consoles().caCertificate());
     return answer;
   }
 }

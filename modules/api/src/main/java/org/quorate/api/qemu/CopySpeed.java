@@ -31,7 +31,7 @@ record CopySpeed(Guests guests, Supplier<String> datacenter) {
    * @return bytes a second; 0 for no limit
    */
   long of(Call call, String work, Collection<StorageId> storages) throws IOException {
-    long usual = guests.copyLimit(work, storages, datacenter.get());
+    long usual = guests.disks().copyLimit(work, storages, datacenter.get());
     if (call.optional(LIMIT).isEmpty()) {
       return usual;
     }

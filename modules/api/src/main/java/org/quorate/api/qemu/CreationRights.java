@@ -64,7 +64,8 @@ record CreationRights(Guests guests, NewInPool pools) {
   private void requireCreate(Call call) throws IOException {
     VmId vmid = call.vmid();
     boolean restores = call.optional("archive").isPresent();
-    boolean replaces = restores && guests.everywhere().containsKey(vmid) && mayReplace(call, vmid);
+    boolean replaces =
+        restores && guests.configs().everywhere().containsKey(vmid) && mayReplace(call, vmid);
     String path = replaces ? "/vms/" + vmid : requireAllocation(call, vmid);
     if (replaces) {
       requirePoolChange(call, vmid);
@@ -74,7 +75,7 @@ record CreationRights(Guests guests, NewInPool pools) {
     }
     OptionRights options = new GuestRights(guests).options(call, vmid, path);
     if (restores) {
-      boolean here = replaces && guests.local().contains(vmid);
+      boolean here = replaces && guests.driver().local().contains(vmid);
       requireRestore(call, options, here ? guests.config(vmid) : VmConfig.empty());
     } else {
       options.requireChange(VmConfig.empty());
@@ -93,14 +94,14 @@ record CreationRights(Guests guests, NewInPool pools) {
       call.require(guest, ALLOCATE);
       return guest;
     }
-    if (guests.everywhere().containsKey(vmid)) {
+    if (guests.configs().everywhere().containsKey(vmid)) {
       throw ApiException.denied(guest + ", " + ALLOCATE + ": VM " + vmid + " already exists");
     }
     if (pools.users().assignedVmids().contains(vmid.toString())) {
       throw ApiException.denied(
           guest + ", " + ALLOCATE + ": this VMID is reserved for others. Choose another one");
     }
-    for (VolumeId disk : guests.reachableDisks(vmid)) {
+    for (VolumeId disk : guests.driver().volumes(vmid)) {
       if (!pools.earlyDisks().isOwn(vmid, disk, call.user())) {
         throw ApiException.denied(
             guest

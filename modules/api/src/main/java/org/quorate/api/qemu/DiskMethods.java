@@ -196,16 +196,18 @@ final class DiskMethods implements MethodSet {
         throw ApiException.parameter("idlist", "'" + disk + "' is not a disk.");
       }
     }
-    guests.set(
-        call.vmid(),
-        new ConfigChange(
-            Map.of(),
-            call.list("idlist"),
-            List.of(),
-            Optional.empty(),
-            false,
-            call.flag("force", false)),
-        Progress.SILENT);
+    guests
+        .changes()
+        .set(
+            call.vmid(),
+            new ConfigChange(
+                Map.of(),
+                call.list("idlist"),
+                List.of(),
+                Optional.empty(),
+                false,
+                call.flag("force", false)),
+            Progress.SILENT);
     return null;
   }
 
@@ -235,7 +237,7 @@ final class DiskMethods implements MethodSet {
     if (!file.isAbsolute()) {
       throw ApiException.parameter("manifest", "Give the file's whole path.");
     }
-    OvfMachine machine = guests.descriptors().read(file);
+    OvfMachine machine = guests.ovf().read(file);
     if (call.flag("dryrun", false)) {
       return told(machine);
     }
@@ -246,7 +248,7 @@ final class DiskMethods implements MethodSet {
             "qmcreate",
             vmid.toString(),
             call.user(),
-            log -> guests.descriptors().take(vmid, file, storage, format, log))
+            log -> guests.ovf().take(vmid, file, storage, format, log))
         .toString();
   }
 
@@ -288,7 +290,7 @@ final class DiskMethods implements MethodSet {
             call.user(),
             log -> {
               Progress progress = log;
-              Set<VmId> all = one.isPresent() ? Set.of(one.get()) : guests.local();
+              Set<VmId> all = one.isPresent() ? Set.of(one.get()) : guests.driver().local();
               for (VmId vmid : all) {
                 try {
                   guests.imports().rescan(vmid, tells, progress);

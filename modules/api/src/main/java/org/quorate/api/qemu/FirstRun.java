@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.Progress;
@@ -35,7 +36,7 @@ record FirstRun(boolean start, boolean managed) {
       ha.manage(sid, start);
       log.line(sid + " is under HA management, to be " + (start ? "started" : "stopped"));
     } else if (start) {
-      guests.start(vmid, false, log);
+      guests.driver().start(vmid, StartOptions.DEFAULT, log);
     }
   }
 }

@@ -22,7 +22,7 @@ public record GuestRights(Guests guests) {
   private static final Permission DISK = Permission.on(VM, "VM.Config.Disk");
 
   OptionRights options(Call call, VmId vmid, String path) {
-    return new OptionRights(call, vmid, path, guests::configsEverywhere);
+    return new OptionRights(call, vmid, path, guests.configs()::readAll);
   }
 
   private OptionRights options(Call call) {

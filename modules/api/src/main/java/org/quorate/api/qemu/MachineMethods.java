@@ -16,6 +16,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.launch.CommandPreview;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.StorageId;
@@ -112,26 +113,26 @@ final class MachineMethods {
   }
 
   private @Nullable Object cleanUp(Call call) throws IOException, InterruptedException {
-    guests.cleanUp(call.vmid());
+    guests.driver().cleanUp(call.vmid());
     return null;
   }
 
   private Object sockets(Call call) throws IOException {
-    guests.requireHere(call.vmid());
-    if (!guests.running(call.vmid())) {
+    guests.misplaced().requireHere(call.vmid());
+    if (!guests.driver().running(call.vmid())) {
       throw ApiException.failed("VM " + call.vmid() + " is not running");
     }
     Map<String, Object> sockets = new TreeMap<>();
-    sockets.put("screen", guests.screen(call.vmid()).toString());
+    sockets.put("screen", guests.consoles().screen(call.vmid()).toString());
     for (int port = 0; port < SERIAL_PORTS; port++) {
-      sockets.put("serial" + port, guests.serial(call.vmid(), port).toString());
+      sockets.put("serial" + port, guests.consoles().serial(call.vmid(), port).toString());
     }
     sockets.values().removeIf(path -> !Files.exists(Path.of(path.toString())));
     return sockets;
   }
 
   private Object command(Call call) throws IOException, InterruptedException {
-    CommandPreview preview = guests.preview(call.vmid());
+    CommandPreview preview = guests.launchPlanner().preview(call.vmid());
     return call.flag("missing", false)
         ? Map.of("words", preview.words(), "missing", preview.missing())
         : preview.words();
@@ -149,26 +150,26 @@ final class MachineMethods {
             "qmsuspend",
             call.vmid().toString(),
             call.user(),
-            log -> guests.hibernate(call.vmid(), storage, log))
+            log -> guests.driver().hibernate(call.vmid(), storage, log))
         .toString();
   }
 
   private Object resume(Call call) throws IOException {
-    if (guests.running(call.vmid()) || !guests.isAsleep(call.vmid())) {
+    if (guests.driver().running(call.vmid()) || !guests.driver().isHibernated(call.vmid())) {
       return pause(call, "qmresume", false);
     }
-    guests.requireQuorum(call.vmid());
+    guests.ownership().requireQuorumToStart(call.vmid());
     return call.tasks()
         .start(
             "qmresume",
             call.vmid().toString(),
             call.user(),
-            log -> guests.start(call.vmid(), false, log))
+            log -> guests.driver().start(call.vmid(), StartOptions.DEFAULT, log))
         .toString();
   }
 
   private void requireRunning(Call call) throws IOException {
-    if (!guests.running(call.vmid())) {
+    if (!guests.driver().running(call.vmid())) {
       throw ApiException.failed("VM " + call.vmid() + " is not running");
     }
   }

@@ -20,6 +20,9 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Forecast;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.MigrationPlan;
+import org.quorate.guest.migration.MigrationRequest;
+import org.quorate.guest.migration.MigrationRequest.HaRole;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.nodes.Network;
@@ -73,7 +76,10 @@ final class MigrateMethods {
                 .optional("running", Type.BOOLEAN, "It runs, and needs its memory here at once")
                 .build(),
             MAY,
-            call -> Map.of("missing", guests.obstacles(call.vmid(), call.flag("running", false)))),
+            call ->
+                Map.of(
+                    "missing",
+                    guests.launchPlanner().obstacles(call.vmid(), call.flag("running", false)))),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/volume",
@@ -145,7 +151,8 @@ final class MigrateMethods {
   private Object findVolume(Call call) throws IOException {
     Map<String, Object> answer = new TreeMap<>();
     guests
-        .findVolume(call.vmid(), VolumeId.parse(call.string("volume")))
+        .volumeLookup()
+        .find(call.vmid(), VolumeId.parse(call.string("volume")))
         .ifPresent(
             found -> {
               answer.put("size", found.size().bytes());
@@ -169,35 +176,22 @@ final class MigrateMethods {
   private Object migrate(Call call) throws IOException {
     VmId vmid = call.vmid();
     NodeName target = new NodeName(call.string("target"));
-    boolean ignoreLock = QemuMethods.ignoreLock(call);
-    boolean fromHa = call.flag("ha", false);
-
-    VmConfig config = guests.config(vmid);
-    boolean forHa = !fromHa && ha.steered(QemuMethods.service(vmid));
-    boolean running = guests.running(vmid);
-    TargetStorages storages =
-        call.optional("targetstorage").map(TargetStorages::parse).orElse(TargetStorages.SAME);
-    boolean copies = running ? call.flag("with-local-disks", false) : !fromHa && !forHa;
-    boolean localDisks =
-        copies && guests.migrationConditions().needsCopies(vmid, config, target, storages);
-    if (!copies && !storages.equals(TargetStorages.SAME)) {
-      throw ApiException.parameter("targetstorage", "Use it with with-local-disks.");
-    }
-    if (running && !call.flag("online", false)) {
-      throw ApiException.failed(
-          "VM " + vmid + " is running: use --online to move it while it runs, or shut it down");
-    }
-    boolean copied = localDisks || isReplicated(vmid, config, target);
-    MigrationOptions wanted = terms(call, config);
-    MigrationOptions whole = copied ? wanted.withLocalDisks(storages) : wanted;
-    MigrationOptions terms =
-        running && call.flag("post-copy", false) ? whole.withPostCopy() : whole;
-    if (running) {
-      guests.migrationConditions().check(vmid, target, ignoreLock, terms);
-    }
-    if (forHa) {
-      refuseOwnTerms(call, vmid);
-      if (localDisks) {
+    guests.config(vmid); // an unknown VM is reported before invalid parameters
+    HaRole role = haRole(call);
+    MigrationRequest request =
+        new MigrationRequest(
+            vmid,
+            target,
+            role,
+            call.flag("online", false),
+            call.flag("with-local-disks", false),
+            call.optional("targetstorage").map(TargetStorages::parse).orElse(TargetStorages.SAME),
+            call.flag("post-copy", false),
+            QemuMethods.ignoreLock(call));
+    MigrationPlan plan = guests.migrator().plan(request, config -> transferOptions(call, config));
+    if (role == HaRole.MANAGED) {
+      refuseTransferOptions(call, vmid);
+      if (plan.copiesDisks()) {
         throw ApiException.parameter(
             "with-local-disks",
             "VM " + vmid + " is under HA, whose disks every node must have: move them first.");
@@ -205,7 +199,21 @@ final class MigrateMethods {
       return task(call, "hamigrate", log -> request(vmid, target, log));
     }
     return task(
-        call, "qmigrate", log -> move(vmid, target, terms, ignoreLock, fromHa, localDisks, log));
+        call,
+        "qmigrate",
+        log -> {
+          if (role == HaRole.NONE) {
+            ha.warning(target).ifPresent(log::warn);
+          }
+          guests.migrator().migrate(plan, log);
+        });
+  }
+
+  private HaRole haRole(Call call) throws IOException {
+    if (call.flag("ha", false)) {
+      return HaRole.CALLER;
+    }
+    return ha.steered(QemuMethods.service(call.vmid())) ? HaRole.MANAGED : HaRole.NONE;
   }
 
   /**
@@ -226,7 +234,7 @@ final class MigrateMethods {
   }
 
   /** The order to the HA manager has no place for these. */
-  private void refuseOwnTerms(Call call, VmId vmid) {
+  private void refuseTransferOptions(Call call, VmId vmid) {
     String set = MigrationOptions.isInsecure(datacenter.get()) ? "insecure" : "secure";
     for (String option :
         List.of("bwlimit", "migration_network", TYPE, "compressed", "auto-converge", "post-copy")) {
@@ -252,36 +260,7 @@ final class MigrateMethods {
         "it moves in a task of its own: see 'ha-manager status' or 'ha-manager why " + sid + "'");
   }
 
-  private void move(
-      VmId vmid,
-      NodeName target,
-      MigrationOptions terms,
-      boolean ignoreLock,
-      boolean fromHa,
-      boolean localDisks,
-      Progress log)
-      throws IOException, InterruptedException {
-    Optional<String> warning = fromHa ? Optional.empty() : ha.warning(target);
-    warning.ifPresent(log::warn);
-    if (guests.running(vmid)) {
-      guests.migrations().migrate(vmid, target, terms, ignoreLock, log);
-    } else if (localDisks) {
-      guests.move(vmid, target, terms, ignoreLock, log);
-    } else if (fromHa) {
-      guests.handOverForHa(vmid, target, ignoreLock, log);
-    } else {
-      guests.handOver(vmid, target, ignoreLock, log);
-    }
-  }
-
-  /** Whether the target has all of the disks that only this node has, but for their changes. */
-  private boolean isReplicated(VmId vmid, VmConfig config, NodeName target) throws IOException {
-    MigrationPreconditions conditions = guests.migrationConditions();
-    return conditions.syncsReplica(vmid, config, target)
-        && conditions.obstacles(vmid, config, target).isEmpty();
-  }
-
-  private MigrationOptions terms(Call call, VmConfig config) {
+  private MigrationOptions transferOptions(Call call, VmConfig config) {
     MigrationOptions terms =
         MigrationOptions.of(
             call.integer("bwlimit", -1),
@@ -307,7 +286,7 @@ final class MigrateMethods {
       speeds.put("1 Gbit/s", GIGABIT);
       speeds.put("10 Gbit/s", 10 * GIGABIT);
     }
-    Forecast forecast = guests.migrations().forecast(vmid);
+    Forecast forecast = guests.liveMigration().forecast(vmid);
     List<Map<String, Object>> times = new ArrayList<>();
     speeds.forEach(
         (speed, bytes) -> {
@@ -327,7 +306,7 @@ final class MigrateMethods {
     Map<String, Object> refused = new TreeMap<>();
     for (NodeName node : conditions.others()) {
       if (call.optional("target").map(node.value()::equals).orElse(true)) {
-        List<String> why = conditions.reasons(vmid, config, node, guests.running(vmid));
+        List<String> why = conditions.reasons(vmid, config, node, guests.driver().running(vmid));
         if (why.isEmpty()) {
           allowed.add(node.value());
         } else {
@@ -336,7 +315,7 @@ final class MigrateMethods {
       }
     }
     Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("running", guests.running(vmid) ? 1 : 0);
+    answer.put("running", guests.driver().running(vmid) ? 1 : 0);
     answer.put("allowed_nodes", allowed);
     answer.put("not_allowed_nodes", refused);
     answer.put("local_disks", localDisks(config));

@@ -59,7 +59,7 @@ final class MigrationTargetMethods {
   }
 
   MigrationTargetMethods(Guests guests, Protection protection) {
-    this.migrations = guests.migrations();
+    this.migrations = guests.liveMigration();
     this.protection = protection;
   }
 

@@ -13,6 +13,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.vm.Guests;
@@ -175,11 +176,11 @@ final class PowerMethods {
       }
       return requestStart(call);
     }
-    if (!fromHa && guests.running(vmid)) {
+    if (!fromHa && guests.driver().running(vmid)) {
       throw ApiException.failed("VM " + vmid + " already running");
     }
     if (!fromHa) {
-      guests.requireQuorum(vmid);
+      guests.ownership().requireQuorumToStart(vmid);
     }
     Optional<String> obstacle = fromHa ? Optional.empty() : ha.obstacle(QemuMethods.service(vmid));
     if (obstacle.isPresent()) {
@@ -189,12 +190,12 @@ final class PowerMethods {
         call,
         "qmstart",
         log -> {
-          if (fromHa && guests.running(vmid)) {
+          if (fromHa && guests.driver().running(vmid)) {
             log.line("VM " + vmid + " already running");
           } else if (fromHa) {
-            guests.start(vmid, ignoreLock, recovered, true, log);
+            guests.driver().start(vmid, new StartOptions(ignoreLock, recovered, true), log);
           } else {
-            guests.start(vmid, ignoreLock, once, log);
+            guests.driver().start(vmid, StartOptions.DEFAULT.withIgnoreLock(ignoreLock), once, log);
           }
         });
   }
@@ -204,11 +205,11 @@ final class PowerMethods {
     boolean ignoreLock = QemuMethods.ignoreLock(call);
     boolean fromHa = call.flag("ha", false);
     if (!fromHa) {
-      guests.requireHere(vmid);
+      guests.misplaced().requireHere(vmid);
     }
     return forHa(vmid, fromHa)
         ? requestStop(call, 0)
-        : task(call, "qmstop", log -> guests.stop(vmid, ignoreLock, patience(call), log));
+        : task(call, "qmstop", log -> guests.driver().stop(vmid, ignoreLock, patience(call), log));
   }
 
   private Object shutdown(Call call) throws IOException {
@@ -217,21 +218,21 @@ final class PowerMethods {
     boolean force = call.flag("forceStop", false);
     boolean fromHa = call.flag("ha", false);
     if (!fromHa) {
-      guests.requireHere(vmid);
+      guests.misplaced().requireHere(vmid);
     }
     return forHa(vmid, fromHa)
         ? requestStop(call, (int) timeout(call).toSeconds())
         : task(
             call,
             "qmshutdown",
-            log -> guests.shutdown(vmid, timeout(call), force, ignoreLock, log));
+            log -> guests.driver().shutdown(vmid, timeout(call), force, ignoreLock, log));
   }
 
   private Object reboot(Call call) throws IOException {
     VmId vmid = call.vmid();
     requireRunning(vmid);
-    guests.requireQuorum(vmid);
-    return task(call, "qmreboot", log -> guests.reboot(vmid, timeout(call), log));
+    guests.ownership().requireQuorumToStart(vmid);
+    return task(call, "qmreboot", log -> guests.driver().reboot(vmid, timeout(call), log));
   }
 
   private Object reset(Call call) throws IOException {
@@ -243,7 +244,7 @@ final class PowerMethods {
 
   private void requireRunning(VmId vmid) throws IOException {
     guests.config(vmid);
-    if (!guests.running(vmid)) {
+    if (!guests.driver().running(vmid)) {
       throw ApiException.failed("VM " + vmid + " is not running");
     }
   }
@@ -260,7 +261,7 @@ final class PowerMethods {
     // HA steers the guest where its configuration is, not one that was left here.
     return !fromHa
         && ha.steered(QemuMethods.service(vmid))
-        && !guests.misplaced().containsKey(vmid);
+        && !guests.misplaced().find().containsKey(vmid);
   }
 
   private Object requestStart(Call call) {

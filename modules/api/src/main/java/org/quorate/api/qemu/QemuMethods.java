@@ -266,24 +266,24 @@ public final class QemuMethods implements MethodSet {
 
   private Object list(Call call) throws IOException, InterruptedException {
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (GuestStatus guest : guests.list()) {
+    for (GuestStatus guest : guests.driver().list()) {
       // Only a visible guest is worth a question to its QEMU.
       boolean ask =
           call.flag("full", false)
               && guest.run().isPresent()
               && call.may("/vms/" + guest.vmid(), "VM.Audit");
-      rows.add(GuestRows.row(ask ? guests.status(guest.vmid()) : guest));
+      rows.add(GuestRows.row(ask ? guests.driver().status(guest.vmid()) : guest));
     }
-    guests.misplaced().forEach((vmid, owner) -> rows.add(GuestRows.misplaced(vmid, owner)));
+    guests.misplaced().find().forEach((vmid, owner) -> rows.add(GuestRows.misplaced(vmid, owner)));
     return rows;
   }
 
   private Object current(Call call) throws IOException, InterruptedException {
-    SortedMap<VmId, Optional<NodeName>> misplaced = guests.misplaced();
+    SortedMap<VmId, Optional<NodeName>> misplaced = guests.misplaced().find();
     if (misplaced.containsKey(call.vmid())) {
       return GuestRows.misplaced(call.vmid(), misplaced.get(call.vmid()));
     }
-    GuestStatus guest = guests.status(call.vmid());
+    GuestStatus guest = guests.driver().status(call.vmid());
     Map<String, Object> row = GuestRows.row(guest);
     row.put("ha", Map.of("managed", ha.managed(service(call.vmid())) ? 1 : 0));
     if (guest.agent()) {
@@ -336,7 +336,7 @@ public final class QemuMethods implements MethodSet {
     VmId vmid = call.vmid();
     Map<String, String> options = GuestOptions.given(call);
 
-    guests.checkCreate(vmid, options);
+    guests.creation().check(vmid, options);
     FirstRun first = FirstRun.of(call);
     NewInPool.Placement pool = traces.pools().wanted(call, vmid);
     return call.tasks()
@@ -345,7 +345,7 @@ public final class QemuMethods implements MethodSet {
             vmid.toString(),
             call.user(),
             log -> {
-              guests.create(vmid, options, log);
+              guests.creation().create(vmid, options, log);
               traces.pools().put(pool, log);
               first.begin(guests, ha, vmid, log);
             })
@@ -358,7 +358,7 @@ public final class QemuMethods implements MethodSet {
     if (Drive.in(new TreeMap<>(wanted.set())).stream().anyMatch(Drive::isImport)) {
       importAndWait(call, wanted);
     } else {
-      guests.set(call.vmid(), wanted, Progress.SILENT);
+      guests.changes().set(call.vmid(), wanted, Progress.SILENT);
     }
     return null;
   }
@@ -375,7 +375,7 @@ public final class QemuMethods implements MethodSet {
                 call.user(),
                 log -> {
                   try {
-                    guests.set(vmid, wanted, log);
+                    guests.changes().set(vmid, wanted, log);
                     done.complete(null);
                   } catch (Throwable failure) {
                     done.completeExceptionally(failure);
@@ -409,7 +409,7 @@ public final class QemuMethods implements MethodSet {
                 call.user(),
                 log -> {
                   try {
-                    guests.set(vmid, wanted, log);
+                    guests.changes().set(vmid, wanted, log);
                     done.complete(true);
                   } finally {
                     done.complete(false);
@@ -458,7 +458,7 @@ public final class QemuMethods implements MethodSet {
               + vmid
               + "', or destroy it with --purge");
     }
-    if (guests.running(vmid)) {
+    if (guests.driver().running(vmid)) {
       throw ApiException.failed("VM " + vmid + " is running: stop it before destroying it");
     }
     return call.tasks()
@@ -467,7 +467,9 @@ public final class QemuMethods implements MethodSet {
             vmid.toString(),
             call.user(),
             log -> {
-              guests.destroy(vmid, unreferenced, ignoreLock, () -> leaveHa(vmid, purge, log), log);
+              guests
+                  .driver()
+                  .destroy(vmid, unreferenced, ignoreLock, () -> leaveHa(vmid, purge, log), log);
               traces.remove(vmid, purge, log);
             })
         .toString();

@@ -38,7 +38,8 @@ record RestoreCall(Guests guests, HaRequests ha, NewInPool pools, CopySpeed spee
     guests.restores().check(archive, vmid, wish);
     long bytesPerSecond = speed.of(call, "restore", storages);
     FirstRun first = FirstRun.of(call);
-    NewInPool.Placement pool = pools.wanted(call, vmid, !guests.everywhere().containsKey(vmid));
+    NewInPool.Placement pool =
+        pools.wanted(call, vmid, !guests.configs().everywhere().containsKey(vmid));
     return call.tasks()
         .start(
             "qmrestore",

@@ -15,6 +15,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
@@ -109,7 +110,7 @@ final class SnapshotMethods implements MethodSet {
       rows.add(row);
     }
     Map<String, Object> now = row("current", "You are here!", config.values());
-    now.put("running", guests.running(call.vmid()) ? 1 : 0);
+    now.put("running", guests.driver().running(call.vmid()) ? 1 : 0);
     now.put("digest", config.digest());
     rows.add(now);
     return rows;
@@ -173,8 +174,8 @@ final class SnapshotMethods implements MethodSet {
         "qmrollback",
         log -> {
           guests.snapshots().rollback(vmid, name, log);
-          if (start || guests.isAsleep(vmid)) {
-            guests.start(vmid, false, log);
+          if (start || guests.driver().isHibernated(vmid)) {
+            guests.driver().start(vmid, StartOptions.DEFAULT, log);
           }
         });
   }

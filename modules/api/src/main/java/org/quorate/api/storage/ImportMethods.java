@@ -108,7 +108,7 @@ public final class ImportMethods implements MethodSet {
       storages.usage().of(disk).forEach(reference -> users.add(reference.guest()));
     }
     for (VmId user : users) {
-      if (!guests.local().contains(user) || guests.running(user)) {
+      if (!guests.driver().local().contains(user) || guests.driver().running(user)) {
         throw ApiException.failed(
             "'" + disk + "' is in use by VM " + user + ": shut it down, or clone it whole");
       }
@@ -131,7 +131,7 @@ public final class ImportMethods implements MethodSet {
     }
     OvfMachine machine;
     try (FileRange file = storages.files(volume.storage()).openImport(volume)) {
-      machine = guests.descriptors().read(file);
+      machine = guests.ovf().read(file);
     }
     Map<String, Object> arguments = new LinkedHashMap<>();
     machine.name().ifPresent(name -> arguments.put("name", name));

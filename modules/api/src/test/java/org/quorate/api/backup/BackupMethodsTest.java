@@ -60,8 +60,10 @@ class BackupMethodsTest {
         cfg, "dir: local\n\tpath " + dir.resolve("store") + "\n\tprune-backups keep-last=2\n");
     Storages storages = new Storages(cfg, NODE);
     Guests guests = new Guests(GuestSettings.of(NODE, pve, dir.resolve("run")), storages);
-    guests.create(new VmId(100), Map.of("name", "web", "scsi0", "local:0.01"), Progress.SILENT);
-    guests.create(new VmId(101), Map.of(), Progress.SILENT);
+    guests
+        .creation()
+        .create(new VmId(100), Map.of("name", "web", "scsi0", "local:0.01"), Progress.SILENT);
+    guests.creation().create(new VmId(101), Map.of(), Progress.SILENT);
     SectionFile file =
         new SectionFile(new Tree(pve, Tree.LIMIT), (path, edit) -> edit.call(), "jobs.cfg");
     BackupRunner run =

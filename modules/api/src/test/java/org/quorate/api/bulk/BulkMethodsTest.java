@@ -30,6 +30,7 @@ import org.quorate.api.Verb;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Quorum;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.bulk.action.BootStart;
 import org.quorate.guest.bulk.action.BulkActions;
 import org.quorate.guest.migration.Migration;
@@ -88,8 +89,8 @@ class BulkMethodsTest {
 
   @AfterEach
   void nothingIsLeftRunning() throws Exception {
-    for (VmId vmid : guests.runningHere()) {
-      guests.stop(vmid, true, Progress.SILENT);
+    for (VmId vmid : guests.driver().runningHere()) {
+      guests.driver().stop(vmid, true, Progress.SILENT);
     }
   }
 
@@ -190,7 +191,7 @@ class BulkMethodsTest {
     for (int i = 0; i < options.length; i += 2) {
       all.put(options[i], options[i + 1]);
     }
-    guests.create(new VmId(vmid), all, Progress.SILENT);
+    guests.creation().create(new VmId(vmid), all, Progress.SILENT);
   }
 
   private Upid run(String type, String id, UserId user, TaskBody body) {
@@ -228,7 +229,7 @@ class BulkMethodsTest {
   }
 
   private List<Integer> running() throws IOException {
-    return guests.runningHere().stream().map(VmId::value).toList();
+    return guests.driver().runningHere().stream().map(VmId::value).toList();
   }
 
   @Test
@@ -244,7 +245,7 @@ class BulkMethodsTest {
     create(103, "lock", "backup");
     managed.add(new ServiceId("vm", "102"));
     call("migrateall", Map.of("max-workers", "1"));
-    assertThat(guests.everywhere().values())
+    assertThat(guests.configs().everywhere().values())
         .extracting(NodeName::value)
         .containsExactly("node2", "node3", "node1", "node1");
     assertThat(asked).containsExactly("vm:102 to node2");
@@ -275,7 +276,7 @@ class BulkMethodsTest {
         .containsSubsequence("VM 101: started", "VM 100: starting", "VM 100: started")
         .noneMatch(line -> line.contains("WARN"));
 
-    guests.stop(new VmId(100), false, Progress.SILENT);
+    guests.driver().stop(new VmId(100), false, Progress.SILENT);
     boot(); // the daemon only, not the host
     assertThat(running()).containsExactly(101);
     assertThat(dir.resolve("run/quorate/guests-at-boot")).hasContent("done");
@@ -334,10 +335,12 @@ class BulkMethodsTest {
         dir.resolve("pve/storage.cfg"),
         "\ndir: own\n\tpath " + dir.resolve("own") + "\n\tcontent snippets\n",
         StandardOpenOption.APPEND);
-    guests.set(
-        new VmId(100),
-        ConfigChange.set(Map.of("hookscript", "own:snippets/hook")),
-        Progress.SILENT);
+    guests
+        .changes()
+        .set(
+            new VmId(100),
+            ConfigChange.set(Map.of("hookscript", "own:snippets/hook")),
+            Progress.SILENT);
     forgetLocks();
     boot();
     await().atMost(LIMIT).until(() -> log.contains("startall ended"));
@@ -362,15 +365,18 @@ class BulkMethodsTest {
     forgetLocks();
     boot();
     await().atMost(LIMIT).until(() -> clusterLog.size() == 6);
-    guests.stop(new VmId(100), false, Progress.SILENT);
-    guests.shutdown(new VmId(101), Duration.ZERO, false, false, Progress.SILENT);
-    guests.handOver(new VmId(102), new NodeName("node2"), false, Progress.SILENT);
+    guests.driver().stop(new VmId(100), false, Progress.SILENT);
+    guests.driver().shutdown(new VmId(101), Duration.ZERO, false, false, Progress.SILENT);
+    guests
+        .offlineMigration()
+        .handOver(new VmId(102), new NodeName("node2"), false, Progress.SILENT);
     Files.move(
         dir.resolve("pve/nodes/node2/qemu-server/102.conf"),
         dir.resolve("pve/nodes/node1/qemu-server/102.conf"));
-    guests.set(new VmId(103), ConfigChange.set(Map.of("onboot", "0")), Progress.SILENT);
+    guests.changes().set(new VmId(103), ConfigChange.set(Map.of("onboot", "0")), Progress.SILENT);
     await().atMost(LIMIT).until(() -> guests.bootQueue().reason(new VmId(103)).isEmpty());
-    assertThatThrownBy(() -> guests.start(new VmId(104), false, Progress.SILENT))
+    assertThatThrownBy(
+            () -> guests.driver().start(new VmId(104), StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("nas");
     storageComesUp();
     assertThat(running()).containsExactly(104, 105);
@@ -393,7 +399,7 @@ class BulkMethodsTest {
 
   /** The host has just booted: nothing has worked on a guest yet. */
   private void forgetLocks() throws IOException {
-    for (VmId vmid : guests.local()) {
+    for (VmId vmid : guests.driver().local()) {
       Files.deleteIfExists(settings.locks().resolve(vmid + ".lock"));
     }
   }
@@ -465,7 +471,7 @@ class BulkMethodsTest {
         "dir: local\n\tpath " + dir.resolve("local") + "\n\tcontent images\n");
     call("suspendall", Map.of("statestorage", "local"));
     assertThat(running()).isEmpty();
-    assertThat(guests.isAsleep(new VmId(101))).isTrue();
+    assertThat(guests.driver().isHibernated(new VmId(101))).isTrue();
   }
 
   @Test

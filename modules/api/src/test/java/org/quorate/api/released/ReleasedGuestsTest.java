@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
@@ -130,10 +131,10 @@ class ReleasedGuestsTest {
         Files.createDirectories(nodes.resolve("node2/qemu-server")).resolve("201.conf"));
 
     try {
-      guests.start(REPLICATED, false, Progress.SILENT);
-      assertThat(guests.running(REPLICATED)).isTrue();
+      guests.driver().start(REPLICATED, StartOptions.DEFAULT, Progress.SILENT);
+      assertThat(guests.driver().running(REPLICATED)).isTrue();
     } finally {
-      guests.stop(REPLICATED, false, Progress.SILENT);
+      guests.driver().stop(REPLICATED, false, Progress.SILENT);
     }
 
     assertThat(guests.replication().holding(REPLICATED)).isEqualTo(Holding.NONE);

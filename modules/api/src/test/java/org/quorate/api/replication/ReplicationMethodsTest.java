@@ -60,8 +60,8 @@ class ReplicationMethodsTest {
     Path pve = Files.createDirectories(dir.resolve("pve"));
     Storages storages = new Storages(pve.resolve("storage.cfg"), NODE);
     Guests guests = new Guests(GuestSettings.of(NODE, pve, dir.resolve("run")), storages);
-    guests.create(new VmId(100), Map.of("name", "web"), Progress.SILENT);
-    guests.create(new VmId(101), Map.of(), Progress.SILENT);
+    guests.creation().create(new VmId(100), Map.of("name", "web"), Progress.SILENT);
+    guests.creation().create(new VmId(101), Map.of(), Progress.SILENT);
     Tree tree = new Tree(pve, Tree.LIMIT);
     SectionFile file = new SectionFile(tree, (path, edit) -> edit.call(), ReplicationJob.FILE);
     jobs =

@@ -103,7 +103,7 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
     return new ReplicationConfig.Locations() {
       @Override
       public Optional<NodeName> of(VmId guest) throws IOException {
-        return Optional.ofNullable(guests.everywhere().get(guest));
+        return Optional.ofNullable(guests.configs().everywhere().get(guest));
       }
 
       @Override

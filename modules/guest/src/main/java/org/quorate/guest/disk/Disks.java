@@ -1,6 +1,8 @@
 package org.quorate.guest.disk;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.CopyLimit;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -29,6 +32,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -377,5 +381,21 @@ public final class Disks {
       changed = renamed(changed, base, disk);
     }
     return changed;
+  }
+
+  /**
+   * How fast disks may be copied from and to storages, by their settings and the cluster's.
+   *
+   * @param work {@code clone}, {@code move} or {@code restore}
+   * @param datacenter the text of datacenter.cfg
+   * @return bytes a second; 0 for no limit
+   */
+  public long copyLimit(String work, Collection<StorageId> involved, String datacenter)
+      throws IOException {
+    List<StorageDefinition> known = new ArrayList<>();
+    for (StorageId storage : involved) {
+      storages.config().storage(storage).ifPresent(known::add);
+    }
+    return CopyLimit.of(work, known, datacenter);
   }
 }

@@ -19,7 +19,6 @@ import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.HostProbe;
-import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -49,7 +48,7 @@ public final class GuestCreation {
     this.edit = edit;
   }
 
-  /** As {@link Guests#checkCreate}. */
+  /** Refuses what {@link #create} would refuse, without changing anything. */
   public void check(VmId vmid, Map<String, String> options) throws IOException {
     edit.checked(vmid, options);
     NodeName owner = store.everywhere().get(vmid);

@@ -138,6 +138,16 @@ public final class LaunchPlanner {
     var unused = QemuCommand.build(new VmId(100), values, disks, host(), runFiles);
   }
 
+  /**
+   * How the guest would be started now, its pending changes applied. Nothing is done for it, and
+   * what this node lacks does not matter.
+   *
+   * @throws InvalidInput when an option keeps it from starting
+   */
+  public CommandPreview preview(VmId vmid) throws IOException, InterruptedException {
+    return preview(vmid, store.require(vmid));
+  }
+
   private Host host() throws IOException, InterruptedException {
     return probe.host().with(hostTaps.bridges(), pci.functions(), pci.adjustable());
   }

@@ -5,10 +5,10 @@ import org.quorate.guest.BootQueue;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.Ownership;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.runtime.MisplacedGuests;
-import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -42,49 +42,38 @@ public final class GuardedStart {
     this.endings = endings;
   }
 
-  public static String notStarted(VmId vmid) {
-    return "VM " + vmid + " is not started";
-  }
-
-  /** As {@link Guests#start(VmId, boolean, boolean, boolean, Progress)}. */
-  public void start(
-      VmId vmid,
-      boolean ignoreLock,
-      boolean recovered,
-      boolean patient,
-      StartOverrides once,
-      Progress progress)
+  /** Starts the guest, provided that this node has quorum and owns it. */
+  public void start(VmId vmid, StartOptions options, StartOverrides overrides, Progress progress)
       throws IOException, InterruptedException {
-    String undone = notStarted(vmid);
-    ownership.await(vmid, undone, patient, progress);
+    ownership.await(vmid, Ownership.notStarted(vmid), options.waitForQuorum(), progress);
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      startLocked(vmid, ignoreLock, recovered, once, progress);
+      startLocked(vmid, options, overrides, progress);
     }
   }
 
-  /** As {@link Guests#startQueued}. */
+  /** As {@link org.quorate.guest.GuestDriver#startQueued}. */
   public boolean startQueued(VmId vmid, Progress progress)
       throws IOException, InterruptedException {
-    ownership.await(vmid, notStarted(vmid), false, progress);
+    ownership.await(vmid, Ownership.notStarted(vmid), false, progress);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       boolean queued = bootQueue.reason(vmid).isPresent();
       if (queued) {
-        startLocked(vmid, false, false, StartOverrides.NOTHING, progress);
+        startLocked(vmid, StartOptions.DEFAULT, StartOverrides.NOTHING, progress);
       }
       return queued;
     }
   }
 
   private void startLocked(
-      VmId vmid, boolean ignoreLock, boolean recovered, StartOverrides once, Progress progress)
+      VmId vmid, StartOptions options, StartOverrides overrides, Progress progress)
       throws IOException, InterruptedException {
     QemuProcess process =
         start.start(
             vmid,
-            ignoreLock,
-            recovered,
-            once,
-            () -> ownership.requirePresent(notStarted(vmid)),
+            options.ignoreLock(),
+            options.recovered(),
+            overrides,
+            () -> ownership.requirePresent(Ownership.notStarted(vmid)),
             progress);
     requireStillOurs(vmid);
     log.info("VM {} started as pid {}", vmid, process.pid());

@@ -40,7 +40,6 @@ import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
-import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestDisks;
@@ -140,7 +139,7 @@ public final class GuestStart {
    * Call with the guest's lock held.
    *
    * @param recovered whether the guest's former instance, on another node, is proven gone; see
-   *     {@link Guests#start(VmId, boolean, boolean, boolean, Progress)}
+   *     {@link org.quorate.guest.StartOptions}
    * @param once what this start takes instead of the guest's options
    * @param permitted asked right before QEMU is started
    */

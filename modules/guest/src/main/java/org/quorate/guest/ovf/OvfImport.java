@@ -9,7 +9,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.ConfigChange;
-import org.quorate.guest.vm.Guests;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestDriver;
+import org.quorate.guest.edit.GuestCreation;
+import org.quorate.guest.importing.DiskImport;
+import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -25,10 +29,23 @@ public final class OvfImport {
   /** Of a size in GiB: fine enough for whole MiB. */
   private static final int DECIMALS = 9;
 
-  private final Guests guests;
+  private final ConfigStore store;
+  private final GuestCreation creation;
+  private final GuestChange changes;
+  private final DiskImport imports;
+  private final GuestDriver driver;
 
-  public OvfImport(Guests guests) {
-    this.guests = guests;
+  public OvfImport(
+      ConfigStore store,
+      GuestCreation creation,
+      GuestChange changes,
+      DiskImport imports,
+      GuestDriver driver) {
+    this.store = store;
+    this.creation = creation;
+    this.changes = changes;
+    this.imports = imports;
+    this.driver = driver;
   }
 
   /**
@@ -143,11 +160,11 @@ public final class OvfImport {
     machine.name().ifPresent(name -> options.put("name", name));
     machine.memoryMebibytes().ifPresent(memory -> options.put("memory", memory.toString()));
     options.put("cores", Integer.toString(machine.cores()));
-    guests.create(vmid, options, progress);
+    creation.create(vmid, options, progress);
     boolean done = false;
     try {
       for (OvfMachine.Disk disk : machine.disks()) {
-        guests.set(
+        changes.set(
             vmid,
             ConfigChange.set(
                 Map.of(disk.key(), disk(vmid, descriptor, disk, storage, format, progress))),
@@ -155,12 +172,12 @@ public final class OvfImport {
       }
       if (!machine.disks().isEmpty()) {
         String first = "order=" + machine.disks().getFirst().key();
-        guests.set(vmid, ConfigChange.set(Map.of("boot", first)), progress);
+        changes.set(vmid, ConfigChange.set(Map.of("boot", first)), progress);
       }
       done = true;
     } finally {
       if (!done) {
-        guests.destroy(vmid, true, false, progress);
+        driver.destroy(vmid, true, false, progress);
       }
     }
     if (machine.cards() > 0) {
@@ -194,10 +211,7 @@ public final class OvfImport {
         withImage(
             descriptor,
             name,
-            file ->
-                guests
-                    .imports()
-                    .take(vmid, ForeignImage.of(file, name), storage, format, progress));
-    return guests.config(vmid).get(unused).orElseThrow();
+            file -> imports.take(vmid, ForeignImage.of(file, name), storage, format, progress));
+    return store.require(vmid).get(unused).orElseThrow();
   }
 }

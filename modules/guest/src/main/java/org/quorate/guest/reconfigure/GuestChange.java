@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Pending;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
@@ -42,6 +44,7 @@ import org.quorate.storage.node.Storages;
 public final class GuestChange {
   private final ConfigStore store;
   private final Storages storages;
+  private final GuestLocker locker;
   private final QemuProcesses processes;
   private final HotPlug hotPlug;
   private final Disks nodeDisks;
@@ -53,6 +56,7 @@ public final class GuestChange {
   public GuestChange(
       ConfigStore store,
       Storages storages,
+      GuestLocker locker,
       QemuProcesses processes,
       HotPlug hotPlug,
       Disks nodeDisks,
@@ -62,6 +66,7 @@ public final class GuestChange {
       GuestEdit edit) {
     this.store = store;
     this.storages = storages;
+    this.locker = locker;
     this.processes = processes;
     this.hotPlug = hotPlug;
     this.nodeDisks = nodeDisks;
@@ -72,8 +77,18 @@ public final class GuestChange {
     this.edit = edit;
   }
 
-  /** Call with the guest's lock held. */
-  public void apply(VmId vmid, ConfigChange wanted, Progress progress)
+  /**
+   * Changes the configuration. What a running guest cannot take waits as pending for its next
+   * start.
+   */
+  public void set(VmId vmid, ConfigChange wanted, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      apply(vmid, wanted, progress);
+    }
+  }
+
+  private void apply(VmId vmid, ConfigChange wanted, Progress progress)
       throws IOException, InterruptedException {
     VmConfig config = store.require(vmid);
     ConfigChange.requireDigest(config, wanted.digest());

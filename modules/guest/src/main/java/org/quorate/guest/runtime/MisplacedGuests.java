@@ -58,4 +58,14 @@ public final class MisplacedGuests {
   public boolean isElsewhere(VmId vmid) throws IOException {
     return store.read(vmid).isEmpty() && ownership.isPresent() && store.read(vmid).isEmpty();
   }
+
+  /**
+   * Refuses a guest that is neither this node's nor runs here. What runs here can always be ended
+   * here, also when its configuration moved away.
+   */
+  public void requireHere(VmId vmid) throws IOException {
+    if (!runsWithoutFile(vmid)) {
+      store.require(vmid);
+    }
+  }
 }

@@ -47,7 +47,7 @@ final class BackupNode {
   }
 
   Path file(VmId vmid, String key) throws IOException {
-    return wiring.storages.path(volume(vmid, key));
+    return wiring.runtime.storages.path(volume(vmid, key));
   }
 
   /** Runs a qemu-io command on a disk of a stopped guest; a read has to find its pattern. */
@@ -68,7 +68,7 @@ final class BackupNode {
   Path backUp(VmId vmid, String storage, Progress log) throws Exception {
     now = now.plusSeconds(1);
     Backups.Wish wish = new Backups.Wish(new StorageId(storage), "", 0);
-    return wiring.storages.path(guests.backups().take(vmid, wish, now, log));
+    return wiring.runtime.storages.path(guests.backups().take(vmid, wish, now, log));
   }
 
   Path backUp(VmId vmid) throws Exception {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.blocks.StorageDaemon;
@@ -66,7 +67,7 @@ class BackupsTest {
 
   private Path disk(VmId vmid, String key) throws IOException {
     String value = node.guests.config(vmid).get(key).orElseThrow();
-    return node.wiring().storages.path(VolumeId.parse(value.split(",", 2)[0]));
+    return node.wiring().runtime.storages.path(VolumeId.parse(value.split(",", 2)[0]));
   }
 
   private static void io(Path disk, String format, String command) throws Exception {
@@ -118,13 +119,13 @@ class BackupsTest {
   void aLinkedCloneIsSavedWithWhatItsTemplateHolds() throws Exception {
     VmId template = new VmId(900_104);
     node.guests.clones().clone(VM, wish(template, true), Progress.SILENT);
-    node.guests.destroy(VM, true, false, Progress.SILENT);
+    node.guests.driver().destroy(VM, true, false, Progress.SILENT);
     node.guests.clones().template(template, Progress.SILENT);
     node.guests.clones().clone(template, wish(VM, false), Progress.SILENT);
     assertThat(node.guests.config(VM).get("scsi0").orElseThrow()).contains("/base-900104-disk-0");
     Path archive = saved("zstd");
-    node.guests.destroy(VM, true, false, Progress.SILENT);
-    node.guests.destroy(template, true, false, Progress.SILENT);
+    node.guests.driver().destroy(VM, true, false, Progress.SILENT);
+    node.guests.driver().destroy(template, true, false, Progress.SILENT);
     node.guests.restores().restore(archive, VM, AS_IT_WAS, Progress.SILENT);
     io(disk(VM, "scsi0"), "qcow2", "read -P 7 1M 64k");
     io(disk(VM, "virtio1"), "qcow2", "read -P 8 2M 64k");
@@ -145,7 +146,7 @@ class BackupsTest {
     Restores.Wish replace = new Restores.Wish(Optional.empty(), true, false);
     assertThatThrownBy(() -> node.guests.restores().restore(archive, VM, replace, Progress.SILENT))
         .hasMessage("VM 900102 is protected: set its option 'protection' to 0 to replace it");
-    assertThatThrownBy(() -> node.guests.destroy(VM, true, false, Progress.SILENT))
+    assertThatThrownBy(() -> node.guests.driver().destroy(VM, true, false, Progress.SILENT))
         .hasMessageContaining("is protected");
     io(disk(VM, "scsi0"), "qcow2", "read -P 9 1M 64k");
   }
@@ -189,7 +190,9 @@ class BackupsTest {
 
   @Test
   void aRestoreThatFailsHalfWayLeavesNothing() throws Exception {
-    node.guests.set(VM, ConfigChange.set(Map.of("ide2", "other:cloudinit")), Progress.SILENT);
+    node.guests
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("ide2", "other:cloudinit")), Progress.SILENT);
     Path archive = saved("");
     byte[] bytes = Files.readAllBytes(archive);
     int last = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("QFI\u00fb");
@@ -210,7 +213,7 @@ class BackupsTest {
             () -> node.guests.restores().restore(archive, COPY, AS_IT_WAS, Progress.SILENT))
         .hasMessageContaining("virtio1")
         .hasMessageNotContaining("digest");
-    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
+    assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
     for (String storage : List.of("store", "other")) {
       assertThat(dir.resolve(storage).resolve("images/900103")).doesNotExist();
     }
@@ -231,7 +234,7 @@ class BackupsTest {
   @Test
   void theNextDaemonLetsGoOfWhatOneThatDiedWasSaving() throws Exception {
     Path disk = disk(VM, "scsi0");
-    StorageDaemon left = StorageDaemon.start(node.wiring().settings.run());
+    StorageDaemon left = StorageDaemon.start(node.wiring().runtime.settings.run());
     left.blocks()
         .add(
             Map.of(
@@ -247,25 +250,27 @@ class BackupsTest {
     assertThat(Program.run(write, Duration.ofSeconds(20)).errors()).contains("lock");
     node.guests.adopt((vmid, what) -> {});
     io(disk, "qcow2", "write 0 512");
-    assertThat(node.wiring().settings.run()).isEmptyDirectory();
+    assertThat(node.wiring().runtime.settings.run()).isEmptyDirectory();
   }
 
   @Test
   @Tag(Suite.STORAGE)
   void aRunningGuestIsSavedAsItWasAtOneMoment() throws Exception {
-    node.guests.set(
-        VM,
-        ConfigChange.set(Map.of("bios", "ovmf", "efidisk0", "store:1,efitype=4m,format=qcow2")),
-        Progress.SILENT);
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(Map.of("bios", "ovmf", "efidisk0", "store:1,efitype=4m,format=qcow2")),
+            Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     try {
       Path archive = saved("zstd");
       assertThat(node.guests.machines().monitor(VM, "info block -v")).doesNotContain("moment");
       node.guests.restores().restore(archive, COPY, AS_IT_WAS, Progress.SILENT);
       requireContent(COPY);
-      assertThat(node.guests.running(VM)).isTrue();
+      assertThat(node.guests.driver().running(VM)).isTrue();
     } finally {
-      node.guests.stop(VM, true, Progress.SILENT);
+      node.guests.driver().stop(VM, true, Progress.SILENT);
     }
   }
 }

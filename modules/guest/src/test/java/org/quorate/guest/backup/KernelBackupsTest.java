@@ -55,26 +55,26 @@ class KernelBackupsTest {
   @Test
   void volumesOnSharedLvmAreInactiveAfterEachCopy() throws Exception {
     VmId vm = new VmId(900_136);
-    node.guests.create(vm, Map.of("scsi0", "san:0.003"), Progress.SILENT);
+    node.guests.creation().create(vm, Map.of("scsi0", "san:0.003"), Progress.SILENT);
     try {
-      node.wiring.storages.activate(node.volume(vm, "scsi0"));
+      node.wiring.runtime.storages.activate(node.volume(vm, "scsi0"));
       node.io(vm, "scsi0", "write -P 7 1M 64k");
       Path archive = node.backUp(vm);
       assertThat(node.file(vm, "scsi0")).doesNotExist();
       node.restore(archive, vm);
       Path device = node.file(vm, "scsi0");
       assertThat(device).doesNotExist();
-      Volume volume = node.wiring.storages.find(node.volume(vm, "scsi0")).orElseThrow();
+      Volume volume = node.wiring.runtime.storages.find(node.volume(vm, "scsi0")).orElseThrow();
       try (var open =
-          node.wiring.pointInTimeDisksFactory.create(
+          node.wiring.volumes.pointInTimeDisksFactory.create(
               vm, List.of(new Disk("scsi0", volume, true)), false)) {
         assertThat(device).exists();
       }
       assertThat(device).doesNotExist();
-      node.wiring.storages.activate(volume.id());
+      node.wiring.runtime.storages.activate(volume.id());
       node.io(vm, "scsi0", "read -P 7 1M 64k");
     } finally {
-      node.guests.destroy(vm, false, true, Progress.SILENT);
+      node.guests.driver().destroy(vm, false, true, Progress.SILENT);
     }
   }
 
@@ -84,19 +84,19 @@ class KernelBackupsTest {
     VmId vm = new VmId(900_137);
     Map<String, String> disks =
         Map.of("efidisk0", storage + ":1,efitype=4m", "scsi1", storage + ":0.003,backup=0");
-    node.guests.create(vm, disks, Progress.SILENT);
+    node.guests.creation().create(vm, disks, Progress.SILENT);
     try {
       node.io(vm, "efidisk0", "write -P 7 0 64k");
       node.guests.snapshots().take(vm, "first", "", Progress.SILENT);
       node.restore(node.backUp(vm), vm);
       node.guests.snapshots().take(vm, "first", "", Progress.SILENT);
-      node.wiring.storages.activate(node.volume(vm, "efidisk0"));
+      node.wiring.runtime.storages.activate(node.volume(vm, "efidisk0"));
       node.io(vm, "efidisk0", "read -P 7 0 64k");
-      assertThat(node.wiring.storages.list(node.volume(vm, "scsi1").storage()))
+      assertThat(node.wiring.runtime.storages.list(node.volume(vm, "scsi1").storage()))
           .filteredOn(volume -> volume.id().owner().filter(vm::equals).isPresent())
           .hasSize(2);
     } finally {
-      node.guests.destroy(vm, false, true, Progress.SILENT);
+      node.guests.driver().destroy(vm, false, true, Progress.SILENT);
     }
   }
 }

@@ -24,9 +24,11 @@ class RestoredLayoutTest {
   @CsvSource({"7.2.22,,LEGACY", "9.2.0,legacy,LEGACY", "7.2.22,standard,STANDARD"})
   void inPlaceAndWithANewIdentity(String version, String option, Layout expected) throws Exception {
     BackupNode node = new BackupNode(dir);
-    node.guests.create(VM, Map.of("memory", "16", "scsi0", "store:0.001"), Progress.SILENT);
+    node.guests
+        .creation()
+        .create(VM, Map.of("memory", "16", "scsi0", "store:0.001"), Progress.SILENT);
     VmConfig config = node.guests.config(VM).with("meta", "creation-qemu=" + version + ",ctime=1");
-    node.wiring.store.write(VM, option == null ? config : config.with(Layout.KEY, option));
+    node.wiring.runtime.store.write(VM, option == null ? config : config.with(Layout.KEY, option));
     Path archive = node.backUp(VM);
     node.restore(archive, VM);
     Restores.Wish unique = new Restores.Wish(Optional.empty(), false, true);

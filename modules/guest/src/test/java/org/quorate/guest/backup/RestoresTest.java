@@ -36,20 +36,22 @@ class RestoresTest {
   @BeforeEach
   void aGuest() throws Exception {
     node = new BackupNode(dir);
-    node.guests.create(
-        VM,
-        Map.of(
-            "memory", "16",
-            "name", "original",
-            "scsi0", "store:0.004,format=qcow2",
-            "scsi1", "store:0.004,format=qcow2,backup=0"),
-        Progress.SILENT);
+    node.guests
+        .creation()
+        .create(
+            VM,
+            Map.of(
+                "memory", "16",
+                "name", "original",
+                "scsi0", "store:0.004,format=qcow2",
+                "scsi1", "store:0.004,format=qcow2,backup=0"),
+            Progress.SILENT);
     node.io(VM, "scsi0", "write -P 0x41 1M 64k");
     node.io(VM, "scsi1", "write -P 0x42 1M 64k");
   }
 
   private void set(Map<String, String> options) throws Exception {
-    node.guests.set(VM, ConfigChange.set(options), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(options), Progress.SILENT);
   }
 
   @ParameterizedTest
@@ -64,7 +66,7 @@ class RestoresTest {
     for (VmId target : List.of(VM, COPY)) {
       assertThatThrownBy(() -> node.restore(archive, target)).hasMessageContaining("is damaged");
     }
-    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
+    assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
     assertThat(node.guests.config(VM).text()).isEqualTo(before);
     assertThat(node.files(VM)).isEqualTo(files);
   }
@@ -130,7 +132,7 @@ class RestoresTest {
     String text = node.guests.config(VM).text();
     String snapshot = "\n[s1]\n" + text + "vmstate: store:900132/vm-900132-state-s1.raw\n";
     byte[] config = (text + "parent: s1\n" + snapshot).getBytes(StandardCharsets.UTF_8);
-    node.wiring.store.write(VM, VmConfig.parse(config));
+    node.wiring.runtime.store.write(VM, VmConfig.parse(config));
     node.restore(node.backUp(VM), VM);
     assertThat(node.guests.config(VM).text()).doesNotContain("[s1]", "parent", "unused");
     assertThat(node.files(VM)).containsExactly("vm-900132-disk-1.qcow2", "vm-900132-disk-2.qcow2");
@@ -143,7 +145,7 @@ class RestoresTest {
   void aDiskThatIsNotInTheBackupSurvivesInAnySlot() throws Exception {
     Path archive = node.backUp(VM);
     VmConfig config = node.guests.config(VM);
-    node.wiring.store.write(
+    node.wiring.runtime.store.write(
         VM, config.with("scsi0", node.option(VM, "scsi1")).with("scsi1", node.option(VM, "scsi0")));
     assertThat(node.restore(archive, VM).warnings).isEmpty();
     node.io(VM, "scsi0", "read -P 0x41 1M 64k");
@@ -181,7 +183,7 @@ class RestoresTest {
   void savedMemoryIsNotHandedToTheRestoredGuest() throws Exception {
     VmConfig hibernated =
         node.guests.config(VM).with("vmstate", "store:900132/vm-900132-state-suspend.raw");
-    node.wiring.store.write(VM, hibernated);
+    node.wiring.runtime.store.write(VM, hibernated);
     node.restore(node.backUp(VM), COPY);
     assertThat(node.guests.config(COPY).get("vmstate")).isEmpty();
   }
@@ -213,8 +215,8 @@ class RestoresTest {
   void anotherDiskWithTheNameOfAnExcludedOneDoesNotTakeItsSlot() throws Exception {
     Path archive = node.backUp(VM);
     VolumeId excluded = node.volume(VM, "scsi1");
-    node.guests.set(VM, ConfigChange.delete("scsi1"), Progress.SILENT);
-    node.guests.set(VM, ConfigChange.delete("unused0"), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.delete("scsi1"), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.delete("unused0"), Progress.SILENT);
     node.restore(archive, VM);
     assertThat(node.volume(VM, "scsi0")).isEqualTo(excluded);
 

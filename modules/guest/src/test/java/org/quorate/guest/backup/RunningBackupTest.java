@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.NodeKeys;
 import org.quorate.guest.ScriptedAgent;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.blocks.FailingTargets;
@@ -63,8 +64,8 @@ class RunningBackupTest {
   @AfterEach
   void stop() throws Exception {
     try {
-      for (VmId vmid : node.guests.runningHere()) {
-        node.guests.stop(vmid, true, Progress.SILENT);
+      for (VmId vmid : node.guests.driver().runningHere()) {
+        node.guests.driver().stop(vmid, true, Progress.SILENT);
       }
     } finally {
       targets.release();
@@ -75,17 +76,17 @@ class RunningBackupTest {
     Map<String, String> options = new HashMap<>(drives);
     options.put("memory", "16");
     options.put("scsihw", "virtio-scsi-single");
-    node.guests.create(VM, options, Progress.SILENT);
+    node.guests.creation().create(VM, options, Progress.SILENT);
   }
 
   private PointInTimeDisks open() throws Exception {
-    return node.wiring.pointInTimeDisksFactory.create(VM, disks(), false);
+    return node.wiring.volumes.pointInTimeDisksFactory.create(VM, disks(), false);
   }
 
   private List<Disk> disks() throws IOException {
     List<Disk> disks = new ArrayList<>();
     for (Drive drive : Drive.in(node.guests.config(VM).values())) {
-      Volume volume = node.wiring.storages.find(drive.volume().orElseThrow()).orElseThrow();
+      Volume volume = node.wiring.runtime.storages.find(drive.volume().orElseThrow()).orElseThrow();
       disks.add(new Disk(drive.key(), volume, drive.bus().isGuests()));
     }
     return disks;
@@ -124,7 +125,7 @@ class RunningBackupTest {
     Path elsewhere = Files.copy(disk, dir.resolve("elsewhere.raw"));
     FailingTargets.run("mount", "--bind", elsewhere.toString(), disk.toString());
     node.io(VM, "scsi0", "write -P 1 0 64M");
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     return small;
   }
 
@@ -137,8 +138,8 @@ class RunningBackupTest {
   void aDriveThatTheGuestCannotChangeIsSavedAsItsVolumeIs(String options) throws Exception {
     create(Map.of("scsi0", "store:0.004," + options, "scsi1", "store:0.004"));
     node.io(VM, "scsi0", "write -P 1 0 1M");
-    node.guests.start(VM, false, Progress.SILENT);
-    Blocks blocks = node.wiring.processes.blocks(VM);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    Blocks blocks = node.wiring.runtime.processes.blocks(VM);
     var nodes = blocks.nodes();
     var top = blocks.top("scsi0");
     if (options.startsWith("snapshot")) {
@@ -156,8 +157,8 @@ class RunningBackupTest {
   @Test
   void aFilterThatAnEarlierReleaseLeftOnASnapshotDriveIsRemoved() throws Exception {
     create(Map.of("scsi0", "store:0.004,snapshot=1"));
-    node.guests.start(VM, false, Progress.SILENT);
-    Blocks blocks = node.wiring.processes.blocks(VM);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    Blocks blocks = node.wiring.runtime.processes.blocks(VM);
     String overlay = blocks.top("scsi0").orElseThrow();
     blocks.add(
         Map.of("driver", "null-co", "node-name", "moment-old-scsi0", "size", blocks.size(overlay)));
@@ -189,7 +190,7 @@ class RunningBackupTest {
           .hasMessageContaining(small + "' (4 MiB are kept free)");
     }
     assertThat(free(small)).isGreaterThan(39 * MIB);
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
     node.io(VM, "scsi0", "read -P 2 0 64M");
   }
 
@@ -238,7 +239,7 @@ class RunningBackupTest {
     Optional<String> same = Optional.empty();
     var linked = new Clones.Wish(COPY, same, same, same, Optional.empty(), Optional.empty(), false);
     node.guests.clones().clone(VM, linked, Progress.SILENT);
-    node.guests.start(COPY, false, Progress.SILENT);
+    node.guests.driver().start(COPY, StartOptions.DEFAULT, Progress.SILENT);
     assertThat(node.backUp(VM)).exists();
     try (PointInTimeDisks open = open()) {
       open.prepare();
@@ -256,13 +257,13 @@ class RunningBackupTest {
             "efidisk0", "store:1,efitype=4m",
             "tpmstate0", "store:1,version=v2.0",
             "ide2", "store:cloudinit"));
-    node.guests.start(VM, false, Progress.SILENT);
-    try (ScriptedAgent agent = new ScriptedAgent(Path.of(node.wiring.runFiles.agent(VM)))) {
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    try (ScriptedAgent agent = new ScriptedAgent(Path.of(node.wiring.runtime.runFiles.agent(VM)))) {
       node.restore(node.backUp(VM), COPY);
       assertThat(agent.commands).containsExactly("freeze", "thaw");
     }
     assertThat(node.file(COPY, "efidisk0")).hasSize(Files.size(node.file(VM, "efidisk0")));
-    node.guests.start(COPY, false, Progress.SILENT);
+    node.guests.driver().start(COPY, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   @Test

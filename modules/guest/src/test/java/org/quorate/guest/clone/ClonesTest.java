@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -113,7 +114,7 @@ class ClonesTest {
   @Test
   void aTemplateIsClonedToAnotherStorageAndFormat() throws Exception {
     node.guests.clones().template(VM, Progress.SILENT);
-    assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessage("VM 100 is a template: clone it and start the clone");
     copy(wish(Optional.of("other"), Optional.of(DiskFormat.QCOW2)));
     assertThat(node.guests.config(COPY).values())
@@ -172,13 +173,13 @@ class ClonesTest {
   }
 
   private void destroy(VmId vmid) throws Exception {
-    node.guests.destroy(vmid, true, false, Progress.SILENT);
+    node.guests.driver().destroy(vmid, true, false, Progress.SILENT);
   }
 
   private void unplug() throws Exception {
     ConfigChange change =
         new ConfigChange(Map.of(), List.of("scsi0"), List.of(), Optional.empty(), false, true);
-    node.guests.set(VM, change, Progress.SILENT);
+    node.guests.changes().set(VM, change, Progress.SILENT);
   }
 
   @Test
@@ -195,11 +196,11 @@ class ClonesTest {
     copy(SAME);
     ConfigChange change = ConfigChange.set(Map.of("template", "0"));
     String template = node.guests.config(VM).text();
-    assertThatThrownBy(() -> node.guests.set(VM, change, Progress.SILENT))
+    assertThatThrownBy(() -> node.guests.changes().set(VM, change, Progress.SILENT))
         .hasMessageContaining("is needed by linked clones, of VM 101");
     assertThat(node.guests.config(VM).text()).isEqualTo(template);
     destroy(COPY);
-    node.guests.set(VM, change, Progress.SILENT);
+    node.guests.changes().set(VM, change, Progress.SILENT);
     assertThat(node.guests.config(VM).values())
         .containsAllEntriesOf(before)
         .containsEntry("template", "0")
@@ -232,10 +233,11 @@ class ClonesTest {
           .isInstanceOf(InvalidInput.class)
           .hasMessageContaining(
               "has the backing file '" + behind + "', which is no disk of its storage");
-      assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+      assertThatThrownBy(
+              () -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
           .hasMessageContaining("which is no disk of its storage");
     }
-    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
+    assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
   }
 
   @Test
@@ -247,7 +249,7 @@ class ClonesTest {
     assertThatThrownBy(() -> copy(SAME))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("scsi1 could not be copied: qemu-img");
-    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
+    assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
     assertThat(disk("store", "101")).doesNotExist();
     assertThat(node.guests.config(VM).text()).isEqualTo(before);
   }

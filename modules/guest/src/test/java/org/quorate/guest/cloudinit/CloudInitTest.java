@@ -30,8 +30,8 @@ class CloudInitTest {
     assertThat(cloudInit.text(VM, "network")).contains("version");
     assertThatThrownBy(() -> cloudInit.text(VM, "vendor")).isInstanceOf(InvalidInput.class);
     Files.createDirectories(dir.resolve("run/qemu-server"));
-    node.wiring().cloudInit.note(VM, node.guests.config(VM));
-    node.guests.set(VM, ConfigChange.set(Map.of("ciuser", "admin")), Progress.SILENT);
+    node.wiring().configuration.cloudInit.note(VM, node.guests.config(VM));
+    node.guests.changes().set(VM, ConfigChange.set(Map.of("ciuser", "admin")), Progress.SILENT);
     assertThat(cloudInit.rows(VM))
         .contains(
             new CloudInit.Row("ciuser", Optional.of("debian"), Optional.of("admin"), false),
@@ -39,7 +39,7 @@ class CloudInitTest {
     cloudInit.update(VM);
     Path drive = dir.resolve("store/images/100/vm-100-cloudinit.qcow2");
     assertThat(drive).exists();
-    node.guests.set(VM, ConfigChange.delete("ide2"), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.delete("ide2"), Progress.SILENT);
     assertThatThrownBy(() -> cloudInit.update(VM)).hasMessageContaining("--ide2 STORAGE:cloudinit");
   }
 }

@@ -68,7 +68,7 @@ class DisksTest {
     assertThatThrownBy(() -> resize("ide2", "+1G")).hasMessage("'ide2' is not a disk");
     assertThatThrownBy(() -> resize("tpmstate0", "+1G")).hasMessageContaining("cannot be changed");
     assertThatThrownBy(() -> resize("ide2", "-1G")).hasMessageContaining("is not a disk size");
-    node.guests.set(VM, ConfigChange.set(Map.of("lock", "backup")), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(Map.of("lock", "backup")), Progress.SILENT);
     assertThatThrownBy(() -> resize("tpmstate0", "+1G")).hasMessageContaining("is locked (backup)");
   }
 
@@ -108,7 +108,7 @@ class DisksTest {
     assertThat(take(image("a.vmdk", "-f", "vmdk"))).isEqualTo("unused0");
     assertThat(option("unused0")).isEqualTo("store:100/vm-100-disk-0.qcow2");
     assertThat(take(image("a.img", "-f", "raw"))).isEqualTo("unused1");
-    node.guests.set(VM, ConfigChange.delete("unused0"), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.delete("unused0"), Progress.SILENT);
     assertThat(dir.resolve("store/images/100/vm-100-disk-0.qcow2")).doesNotExist();
   }
 
@@ -155,10 +155,13 @@ class DisksTest {
     assertThat(seed).exists();
     assertThatThrownBy(
             () ->
-                node.guests.set(
-                    VM,
-                    ConfigChange.set(Map.of("ide2", "store:cloudinit", "scsi1", "store:9999999")),
-                    Progress.SILENT))
+                node.guests
+                    .changes()
+                    .set(
+                        VM,
+                        ConfigChange.set(
+                            Map.of("ide2", "store:cloudinit", "scsi1", "store:9999999")),
+                        Progress.SILENT))
         .isInstanceOf(Exception.class);
     assertThat(seed).exists();
     assertThat(dir.resolve("store/images/100")).isDirectoryNotContaining("glob:**disk*");
@@ -171,6 +174,7 @@ class DisksTest {
     Files.writeString(node.file(VM), text.replace("size=11M", "size=1G"));
     Volume lost =
         node.wiring()
+            .runtime
             .storages
             .allocate(new StorageId("other"), VM, DiskFormat.RAW, DiskSize.parse("1M"));
     node.guests.imports().rescan(VM, false, Progress.SILENT);
@@ -234,7 +238,7 @@ class DisksTest {
     assertThat(dir.resolve("store/images/101/vm-101-disk-1.raw")).hasBinaryContent(bytes);
     assertThat(option("scsi0")).isEmpty();
     assertThat(old).doesNotExist();
-    node.guests.set(VM, ConfigChange.delete("scsi1"), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.delete("scsi1"), Progress.SILENT);
     give("unused0", taker, "unused0");
     assertThat(node.guests.config(taker).get("unused0")).contains("store:101/vm-101-disk-2.raw");
     assertThat(dir.resolve("store/images/100")).doesNotExist();

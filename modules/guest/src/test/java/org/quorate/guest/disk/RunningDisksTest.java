@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.BootSector;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.config.Drive;
@@ -62,12 +63,12 @@ class RunningDisksTest {
             "store:0.01,format=qcow2",
             "virtio1",
             "store:0.01,iothread=1"));
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   @AfterEach
   void nothingIsLeftRunning() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
   }
 
   @Test
@@ -107,7 +108,7 @@ class RunningDisksTest {
   private void read(String disk, String what) throws Exception {
     VolumeId volume =
         VolumeId.parse(node.guests.config(VM).get(disk).orElseThrow().split(",", 2)[0]);
-    String path = node.wiring().storages.path(volume).toString();
+    String path = node.wiring().runtime.storages.path(volume).toString();
     String format = path.replaceFirst(".*\\.", "");
     Program.Result read =
         Program.run(
@@ -131,8 +132,8 @@ class RunningDisksTest {
     assertThat(dir.resolve("other/images")).isEmptyDirectory();
     assertThat(node.guests.config(VM).get("unused1")).as("the first copies").isPresent();
     node.guests.snapshots().take(VM, "moved", "", Progress.SILENT);
-    node.guests.stop(VM, true, Progress.SILENT);
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     for (String disk : new String[] {"scsi0", "virtio1"}) {
       read(disk, "-P 5 1M 1M");
       read(disk, "-P 6 3M 1M");
@@ -141,26 +142,29 @@ class RunningDisksTest {
 
   @Test
   void aGuestThatWritesAllTheTimeOutlivesMovesThatAreStopped() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
     // top: mov ax,0x301; mov cx,2; mov dx,0x80; mov bx,0x7c00; int 0x13; jmp top
     BootSector.write(
         dir.resolve("store/images/900101/vm-900101-disk-1.raw"),
         "b80103b90200ba8000bb007ccd13ebf0");
-    node.guests.set(VM, ConfigChange.set(Map.of("boot", "order=virtio1")), Progress.SILENT);
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("boot", "order=virtio1")), Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> read("virtio1", "-P 0xb8 512 1"));
 
     for (int again = 0; again < 20; again++) {
       VmConfig config = node.guests.config(VM);
       Drive drive = Drive.of("virtio1", config.get("virtio1").orElseThrow()).orElseThrow();
-      Volume old = node.wiring().storages.find(drive.volume().orElseThrow()).orElseThrow();
-      try (NewDisks made = node.wiring().newDisksFactory.of(VM)) {
+      Volume old = node.wiring().runtime.storages.find(drive.volume().orElseThrow()).orElseThrow();
+      try (NewDisks made = node.wiring().volumes.newDisksFactory.of(VM)) {
         node.wiring()
+            .volumes
             .diskMoveFactory
             .create(VM, drive, Progress.SILENT)
             .copy(old, new StorageId("other"), Optional.empty(), 0, made);
       }
-      node.wiring().diskMoveFactory.endLeftOver(VM, told -> {});
+      node.wiring().volumes.diskMoveFactory.endLeftOver(VM, told -> {});
     }
 
     assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
@@ -191,7 +195,7 @@ class RunningDisksTest {
             @Override
             public void warn(String text) {}
           };
-      node.guests.create(new VmId(900_102), Map.of("scsi0", "other:1"), telling);
+      node.guests.creation().create(new VmId(900_102), Map.of("scsi0", "other:1"), telling);
       assertThat(told)
           .contains(
               "WARN: storage 'other' has 4 MiB free, less than this disk of 1G may come to need");
@@ -208,7 +212,7 @@ class RunningDisksTest {
   }
 
   private void anErrorThatQemuForgotIsMetAgain(Path copy) throws Exception {
-    Blocks blocks = node.wiring().processes.blocks(VM);
+    Blocks blocks = node.wiring().runtime.processes.blocks(VM);
     blocks.start(
         "full",
         "drive-mirror",
@@ -241,19 +245,21 @@ class RunningDisksTest {
     VolumeId memory =
         VolumeId.parse(
             node.guests.config(VM).snapshot("awake").orElseThrow().getOrDefault("vmstate", ""));
-    assertThat(node.guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(node.guests.driver().status(VM).run().orElseThrow().qmpStatus())
+        .isEqualTo("running");
     write("scsi0", "-P 6 1M 1M");
     for (int again = 0; again < 2; again++) {
       node.guests.snapshots().rollback(VM, "awake", Progress.SILENT);
       assertThat(node.guests.config(VM).get("lock")).contains("suspended");
-      node.guests.start(VM, false, Progress.SILENT);
-      assertThat(node.guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+      node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+      assertThat(node.guests.driver().status(VM).run().orElseThrow().qmpStatus())
+          .isEqualTo("running");
       assertThat(node.guests.config(VM).get("lock")).isEmpty();
       read("scsi0", "-P 5 1M 1M");
     }
-    assertThat(node.wiring().storages.find(memory)).isPresent();
+    assertThat(node.wiring().runtime.storages.find(memory)).isPresent();
     node.guests.snapshots().delete(VM, "awake", false, Progress.SILENT);
-    assertThat(node.wiring().storages.find(memory)).isEmpty();
+    assertThat(node.wiring().runtime.storages.find(memory)).isEmpty();
     assertThat(node.guests.config(VM).get("unused0")).isEmpty();
   }
 
@@ -264,20 +270,20 @@ class RunningDisksTest {
       write("scsi0", "-P 5 1M 1M");
       VmConfig config = node.guests.config(VM);
       Drive drive = Drive.of("scsi0", config.get("scsi0").orElseThrow()).orElseThrow();
-      Volume old = node.wiring().storages.find(drive.volume().orElseThrow()).orElseThrow();
-      DiskMove move = node.wiring().diskMoveFactory.create(VM, drive, Progress.SILENT);
-      NewDisks made = node.wiring().newDisksFactory.of(VM);
+      Volume old = node.wiring().runtime.storages.find(drive.volume().orElseThrow()).orElseThrow();
+      DiskMove move = node.wiring().volumes.diskMoveFactory.create(VM, drive, Progress.SILENT);
+      NewDisks made = node.wiring().volumes.newDisksFactory.of(VM);
       Volume copy = move.copy(old, new StorageId("other"), Optional.empty(), 1 << 30, made);
       made.close();
       write("scsi0", "-P 6 3M 1M");
       if (named) {
         String value = drive.allocated(copy.id(), copy.size()).toString();
-        node.wiring().store.write(VM, config.with("scsi0", value));
+        node.wiring().runtime.store.write(VM, config.with("scsi0", value));
       }
       List<String> told = new ArrayList<>();
-      node.wiring().diskMoveFactory.endLeftOver(VM, told::add);
+      node.wiring().volumes.diskMoveFactory.endLeftOver(VM, told::add);
       assertThat(told).singleElement().asString().endsWith(named ? "is done" : "is given up");
-      assertThat(node.wiring().storages.find(copy.id()).isPresent()).isEqualTo(named);
+      assertThat(node.wiring().runtime.storages.find(copy.id()).isPresent()).isEqualTo(named);
       write("scsi0", "-P 7 4M 1M");
       read("scsi0", "-P 6 3M 1M");
       read("scsi0", "-P 7 4M 1M");
@@ -287,23 +293,25 @@ class RunningDisksTest {
   @Test
   void theNextDaemonLetsAGuestGoOnThatStoodStillForAMomentAndNoneThatWasPaused() throws Exception {
     node.wiring()
+        .runtime
         .processes
         .blocks(VM)
         .whileStill(
             () -> {
               assertThat(state()).isEqualTo("paused");
-              node.wiring().processes.blocks(VM).endStill();
+              node.wiring().runtime.processes.blocks(VM).endStill();
               assertThat(state()).isEqualTo("running");
             });
     node.guests.machines().pause(VM, true, false);
-    node.wiring().processes.blocks(VM).whileStill(() -> {});
-    node.wiring().processes.blocks(VM).endStill();
+    node.wiring().runtime.processes.blocks(VM).whileStill(() -> {});
+    node.wiring().runtime.processes.blocks(VM).endStill();
     assertThat(state()).isEqualTo("paused");
   }
 
   @Test
   void aGuestThatIsPausedWhileItStandsStillStaysSo() throws Exception {
     node.wiring()
+        .runtime
         .processes
         .blocks(VM)
         .whileStill(() -> node.guests.machines().pause(VM, true, false));
@@ -311,30 +319,32 @@ class RunningDisksTest {
   }
 
   private String state() throws IOException, InterruptedException {
-    return node.guests.status(VM).run().orElseThrow().qmpStatus();
+    return node.guests.driver().status(VM).run().orElseThrow().qmpStatus();
   }
 
   @Test
   void aCopyThatFellBehindAfterItWasNamedIsNotTheDisk() throws Exception {
     VmConfig config = node.guests.config(VM);
     Drive drive = Drive.of("scsi0", config.get("scsi0").orElseThrow()).orElseThrow();
-    Volume old = node.wiring().storages.find(drive.volume().orElseThrow()).orElseThrow();
-    try (NewDisks made = node.wiring().newDisksFactory.of(VM)) {
+    Volume old = node.wiring().runtime.storages.find(drive.volume().orElseThrow()).orElseThrow();
+    try (NewDisks made = node.wiring().volumes.newDisksFactory.of(VM)) {
       Volume copy =
           node.wiring()
+              .volumes
               .diskMoveFactory
               .create(VM, drive, Progress.SILENT)
               .copy(old, new StorageId("other"), Optional.empty(), 0, made);
       node.wiring()
+          .runtime
           .store
           .write(VM, GuestDisks.withUnused(Disks.renamed(config, old.id(), copy), old.id()));
     }
-    node.wiring().processes.blocks(VM).execute("job-cancel", Map.of("id", "move-scsi0"));
+    node.wiring().runtime.processes.blocks(VM).execute("job-cancel", Map.of("id", "move-scsi0"));
     write("scsi0", "-P 6 3M 1M");
 
     await()
         .ignoreExceptions()
-        .untilAsserted(() -> node.wiring().diskMoveFactory.endLeftOver(VM, told -> {}));
+        .untilAsserted(() -> node.wiring().volumes.diskMoveFactory.endLeftOver(VM, told -> {}));
 
     assertThat(node.guests.config(VM).text()).isEqualTo(config.text());
     assertThat(dir.resolve("other/images")).isEmptyDirectory();
@@ -343,37 +353,40 @@ class RunningDisksTest {
 
   @Test
   void aRunningGuestIsKeptAndPutBack() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
-    node.guests.set(VM, ConfigChange.delete("virtio1"), Progress.SILENT);
-    node.guests.set(
-        VM,
-        ConfigChange.set(
-            Map.of(
-                "bios", "ovmf",
-                "efidisk0", "store:1,efitype=4m,format=qcow2",
-                "virtio2", "other:0.01,format=qcow2")),
-        Progress.SILENT);
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.delete("virtio1"), Progress.SILENT);
+    node.guests
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(
+                Map.of(
+                    "bios", "ovmf",
+                    "efidisk0", "store:1,efitype=4m,format=qcow2",
+                    "virtio2", "other:0.01,format=qcow2")),
+            Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
     node.guests.snapshots().take(VM, "second", "", Progress.SILENT);
     assertThatThrownBy(
             () ->
                 node.wiring()
+                    .volumes
                     .diskSnapshots
                     .take(VM, DiskSnapshots.disks(node.guests.config(VM).values()), "first"))
         .hasMessageContaining("first");
     node.guests.snapshots().delete(VM, "second", false, Progress.SILENT);
     assertThat(node.guests.machines().monitor(VM, "info snapshots")).doesNotContain("second");
     node.guests.snapshots().rollback(VM, "first", Progress.SILENT);
-    assertThat(node.guests.running(VM)).isFalse();
-    node.guests.start(VM, false, Progress.SILENT);
+    assertThat(node.guests.driver().running(VM)).isFalse();
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   @Test
   void aRunningGuestIsKeptOutsideOfItsImagesToo() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
     move("virtio1", "sharing", "raw", true);
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     for (String disk : new String[] {"scsi0", "virtio1"}) {
       write(disk, "-P 5 1M 1M");
     }
@@ -384,10 +397,16 @@ class RunningDisksTest {
     }
     // Nothing is kept of one disk when the other one cannot be.
     SortedMap<String, VolumeId> disks = DiskSnapshots.disks(node.guests.config(VM).values());
-    node.wiring().storages.snapshots(disks.get("virtio1")).orElseThrow().delete("first");
-    assertThatThrownBy(() -> node.wiring().diskSnapshots.take(VM, disks, "first"))
+    node.wiring().runtime.storages.snapshots(disks.get("virtio1")).orElseThrow().delete("first");
+    assertThatThrownBy(() -> node.wiring().volumes.diskSnapshots.take(VM, disks, "first"))
         .hasMessageContaining("first");
-    assertThat(node.wiring().storages.snapshots(disks.get("virtio1")).orElseThrow().has("first"))
+    assertThat(
+            node.wiring()
+                .runtime
+                .storages
+                .snapshots(disks.get("virtio1"))
+                .orElseThrow()
+                .has("first"))
         .isFalse();
     assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
 
@@ -402,8 +421,8 @@ class RunningDisksTest {
 
   @Test
   void aSnapshotAlsoGoesFromADiskThatWasReplaced() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
-    node.guests.set(VM, ConfigChange.delete("virtio1"), Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.delete("virtio1"), Progress.SILENT);
     node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
     node.guests
         .disks()
@@ -415,7 +434,7 @@ class RunningDisksTest {
             false,
             Optional.empty(),
             Progress.SILENT);
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     node.guests.snapshots().delete(VM, "first", false, Progress.SILENT);
     Path old = dir.resolve("store/images/900101/vm-900101-disk-0.qcow2");
     assertThat(

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.qemu.EfiVariables;
 import org.quorate.model.Progress;
@@ -65,10 +66,12 @@ class EfiImportTest {
             "args",
             "-serial file:" + console));
 
-    node.guests.set(
-        VM,
-        ConfigChange.set(Map.of("efidisk0", "store:0,efitype=4m,import-from=" + old)),
-        Progress.SILENT);
+    node.guests
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(Map.of("efidisk0", "store:0,efitype=4m,import-from=" + old)),
+            Progress.SILENT);
 
     Path converted = images.resolve("vm-" + VM + "-disk-1.raw");
     assertThat(node.guests.config(VM).get("unused0")).hasValue(old);
@@ -78,7 +81,7 @@ class EfiImportTest {
                 Files.readAllBytes(Path.of("/usr/share/OVMF/OVMF_VARS_4M.ms.fd")), 0xe000))
         .endsWith(Arrays.copyOfRange(small, VARIABLES, 0xe000));
     if (volumeBytes == EfiVariables.SMALL_BYTES) {
-      node.guests.start(VM, false, Progress.SILENT);
+      node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
       try {
         await()
             .atMost(Duration.ofMinutes(5))
@@ -86,7 +89,7 @@ class EfiImportTest {
         // Firmware that finds the store damaged formats it.
         assertThat(Files.readString(converted, ISO_8859_1)).contains("Microsoft Corporation");
       } finally {
-        node.guests.stop(VM, true, Progress.SILENT);
+        node.guests.driver().stop(VM, true, Progress.SILENT);
       }
     }
   }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
@@ -66,7 +67,7 @@ class ImportFromTest {
   }
 
   private void set(String key, String value) throws Exception {
-    node.guests.set(VM, ConfigChange.set(Map.of(key, value)), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(Map.of(key, value)), Progress.SILENT);
   }
 
   private void assertCopyOf(Path expected, String key) throws Exception {
@@ -82,7 +83,7 @@ class ImportFromTest {
         "-F",
         format,
         expected,
-        node.wiring().storages.path(volume));
+        node.wiring().runtime.storages.path(volume));
   }
 
   @Test
@@ -140,7 +141,7 @@ class ImportFromTest {
     for (String format : List.of("gnu", "pax")) {
       Path ova = imports.resolve("web.ova");
       run("tar", "-cf", ova, "--format=" + format, "-C", export, "web.ovf", name);
-      assertThat(node.guests.descriptors().read(ova).disks()).hasSize(1);
+      assertThat(node.guests.ovf().read(ova).disks()).hasSize(1);
       set("scsi0", "store:0,import-from=store:import/web.ova/" + name.replace(' ', '_'));
       assertCopyOf(raw, "scsi0");
     }
@@ -221,7 +222,7 @@ class ImportFromTest {
   private void assertUploadRefused(Content content, String name, Path file, String why)
       throws Exception {
     try (PartialFile upload =
-        node.wiring().storages.files(new StorageId("store")).receive(content, name)) {
+        node.wiring().runtime.storages.files(new StorageId("store")).receive(content, name)) {
       Files.copy(file, upload.out());
       assertThatThrownBy(upload::keep, name).hasMessageContaining(why);
       assertThat(upload.replaces()).isFalse();
@@ -269,7 +270,8 @@ class ImportFromTest {
             "store:0", "is not a disk size")
         .forEach(
             (value, why) ->
-                assertThatThrownBy(() -> node.guests.checkCreate(VM, Map.of("scsi0", value)), value)
+                assertThatThrownBy(
+                        () -> node.guests.creation().check(VM, Map.of("scsi0", value)), value)
                     .isInstanceOf(InvalidInput.class)
                     .hasMessageContaining(why));
   }
@@ -297,7 +299,7 @@ class ImportFromTest {
             "scsi0", "store:0,import-from=store:import/ok.raw",
             "scsi1", "store:0,import-from=store:import/broken.vmdk");
     assertThatThrownBy(() -> node.create(VM, drives)).hasMessageContaining("could not be copied");
-    assertThat(node.guests.everywhere()).isEmpty();
+    assertThat(node.guests.configs().everywhere()).isEmpty();
     assertThat(dir.resolve("store/images/100")).doesNotExist();
   }
 
@@ -305,11 +307,11 @@ class ImportFromTest {
   void theDiskOfAGuestThatRunsOrMayRunIsRefused() throws Exception {
     node.create(OTHER, Map.of("scsi0", "store:0.01", "memory", "32", "kvm", "0"));
     Map<String, String> drive = Map.of("scsi0", "store:0,import-from=store:101/vm-101-disk-0.raw");
-    node.guests.start(OTHER, false, Progress.SILENT);
+    node.guests.driver().start(OTHER, StartOptions.DEFAULT, Progress.SILENT);
     try {
       assertThatThrownBy(() -> node.create(VM, drive)).hasMessageContaining("is running");
     } finally {
-      node.guests.stop(OTHER, false, Progress.SILENT);
+      node.guests.driver().stop(OTHER, false, Progress.SILENT);
     }
     Files.writeString(
         dir.resolve("pve/storage.cfg"),
@@ -358,7 +360,7 @@ class ImportFromTest {
     for (String source : List.of("store:import/a.vmdk", image.toString())) {
       converted("vmdk", image);
       var change = ConfigChange.set(Map.of("scsi0", "store:0,import-from=" + source));
-      node.guests.set(VM, change, replacing(image, emptyVmdk()));
+      node.guests.changes().set(VM, change, replacing(image, emptyVmdk()));
       assertCopyOf(raw, "scsi0");
     }
     String unused =
@@ -376,7 +378,7 @@ class ImportFromTest {
     run("tar", "-cf", ova, "-C", imports, converted("vmdk", image).getFileName());
     run("tar", "-cf", next, "-C", emptyVmdk().getParent(), "a.vmdk");
     var change = ConfigChange.set(Map.of("scsi2", "store:0,import-from=store:import/a.ova/a.vmdk"));
-    node.guests.set(VM, change, replacing(ova, next));
+    node.guests.changes().set(VM, change, replacing(ova, next));
     assertCopyOf(raw, "scsi2");
 
     assertThatThrownBy(() -> set("scsi3", "store:0,import-from=store:import/a.ova/none.vmdk"))
@@ -434,8 +436,10 @@ class ImportFromTest {
   @Test
   void aTemplateIsLockedWhileItsDiskIsCopied() throws Exception {
     Map<String, String> drive = fromATemplate();
-    GuestLocks locks = node.wiring().locks;
-    node.guests.create(VM, drive, beforeTheCopy(() -> assertThat(locks.holder(OTHER)).isPresent()));
+    GuestLocks locks = node.wiring().runtime.locks;
+    node.guests
+        .creation()
+        .create(VM, drive, beforeTheCopy(() -> assertThat(locks.holder(OTHER)).isPresent()));
     assertCopyOf(raw, "scsi0");
     assertThat(locks.holder(OTHER)).isEmpty();
   }
@@ -451,7 +455,7 @@ class ImportFromTest {
             () ->
                 Files.writeString(
                     elsewhere, "template: 1\nscsi0: store:101/base-101-disk-0.raw\n"));
-    assertThatThrownBy(() -> node.guests.create(VM, drive, replaced))
+    assertThatThrownBy(() -> node.guests.creation().create(VM, drive, replaced))
         .hasMessageContaining("changed during the copy");
     assertThat(dir.resolve("store/images/100")).doesNotExist();
     node.create(VM, drive);
@@ -464,7 +468,9 @@ class ImportFromTest {
     VmId plain = new VmId(102);
     node.create(plain, Map.of("scsi0", "store:0.01"));
     for (VmId source : List.of(OTHER, plain)) {
-      node.guests.set(source, ConfigChange.set(Map.of("lock", "rollback")), Progress.SILENT);
+      node.guests
+          .changes()
+          .set(source, ConfigChange.set(Map.of("lock", "rollback")), Progress.SILENT);
     }
     assertThatThrownBy(() -> node.create(VM, base)).hasMessageContaining("is locked (rollback)");
     assertThatThrownBy(

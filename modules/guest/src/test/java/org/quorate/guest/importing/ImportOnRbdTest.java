@@ -33,7 +33,8 @@ class ImportOnRbdTest {
 
     node.create(new VmId(100), Map.of("scsi0", "ceph:0,import-from=" + image));
 
-    String copy = node.wiring().storages.open(VolumeId.parse("ceph:vm-100-disk-0")).fileName();
+    String copy =
+        node.wiring().runtime.storages.open(VolumeId.parse("ceph:vm-100-disk-0")).fileName();
     FailingTargets.run("qemu-img", "compare", "-f", "raw", "-F", "raw", image, copy);
   }
 }

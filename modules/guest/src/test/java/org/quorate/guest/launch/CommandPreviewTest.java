@@ -41,7 +41,7 @@ class CommandPreviewTest {
         scsi2: /dev/disk/by-id/none,size=8G
         scsi3: store:32
         """);
-    CommandPreview preview = node.guests.preview(VM);
+    CommandPreview preview = node.guests.launchPlanner().preview(VM);
     assertThat(preview.words())
         .anyMatch(word -> word.contains("filename=local-lvm:vm-100-disk-0"))
         .anyMatch(word -> word.contains("store/images/100/vm-100-disk-1.qcow2"));
@@ -60,7 +60,7 @@ class CommandPreviewTest {
     try (Stream<Path> files = Files.list(SharedData.path("vm-configs"))) {
       for (Path file : files.filter(f -> f.toString().endsWith(".conf")).sorted().toList()) {
         Files.write(node.file(VM), Files.readAllBytes(file));
-        List<String> words = node.guests.preview(VM).words();
+        List<String> words = node.guests.launchPlanner().preview(VM).words();
         assertThat(words).as(file.toString()).contains("-machine", "-smp", "-m");
       }
     }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
@@ -31,7 +32,7 @@ import org.quorate.testing.Suite;
 @Tag(Suite.GUESTS)
 class LayoutTest extends TwoNodes {
   private void set(Guests node, Map<String, String> options) throws Exception {
-    node.set(VM, ConfigChange.set(options), progress);
+    node.changes().set(VM, ConfigChange.set(options), progress);
   }
 
   /** Rewrites the stopped guest's {@code meta} as another product or release wrote it. */
@@ -50,31 +51,31 @@ class LayoutTest extends TwoNodes {
   @ValueSource(strings = {"7.2.22", "7.2.0"})
   void pluggedDevicesMigrateAndTheLayoutOutlastsARestart(String version) throws Exception {
     boolean standard = version.equals("7.2.0");
-    source.stop(VM, false, progress);
+    source.driver().stop(VM, false, progress);
     createdWith(version);
     set(source, Map.of("machine", "q35", "scsihw", "virtio-scsi-single"));
-    source.start(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     set(source, Map.of("scsi3", "store:0.001", "net7", "virtio", "virtio9", "store:0.001"));
     assertThat(source.config(VM).values()).as("%s", log).containsKeys("scsi3", "net7", "virtio9");
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(hasStandardBuses(destination)).isEqualTo(standard);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
-    destination.stop(VM, false, progress);
-    destination.start(VM, false, progress);
+    destination.driver().stop(VM, false, progress);
+    destination.driver().start(VM, StartOptions.DEFAULT, progress);
     assertThat(hasStandardBuses(destination)).isEqualTo(standard);
   }
 
   /** As a guest from Proxmox VE that a former release started. */
   @Test
   void aGuestThatRunsInAnotherLayoutThanItsNextKeepsItUntilItIsRestarted() throws Exception {
-    source.stop(VM, false, progress);
+    source.driver().stop(VM, false, progress);
     createdWith("7.2.22");
     set(source, Map.of("machine", "q35"));
-    source.start(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     createdWith("9.0.2");
     set(source, Map.of("net0", "virtio"));
     assertThat(source.config(VM).values()).containsKey("net0");
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(hasStandardBuses(destination)).isFalse();
   }
 
@@ -82,25 +83,25 @@ class LayoutTest extends TwoNodes {
   void theAdministratorSwitchesItAtTheNextStart() throws Exception {
     set(source, Map.of("layout", "legacy"));
     assertThat(source.config(VM).pending().values()).containsKey("layout");
-    source.stop(VM, false, progress);
-    source.start(VM, false, progress);
+    source.driver().stop(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     assertThat(hasStandardBuses(source)).isFalse();
   }
 
   @Test
   void aSnapshotWithMemoryAndAClonesIdentityKeepTheLegacyLayout() throws Exception {
-    source.stop(VM, false, progress);
+    source.driver().stop(VM, false, progress);
     createdWith("7.2.22");
     set(source, Map.of("virtio0", "store:0.01,format=qcow2"));
-    source.start(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     source.snapshots().take(VM, "before", "", true, progress);
-    source.stop(VM, false, progress);
+    source.driver().stop(VM, false, progress);
     set(source, Map.of("layout", "standard"));
     source.snapshots().rollback(VM, "before", progress);
-    source.start(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     assertThat(hasStandardBuses(source)).isFalse();
     var values = new TreeMap<>(source.config(VM).values());
-    Clones.renew(new StoppedGuests(dir.resolve("clone")).wiring().settings, values);
+    Clones.renew(new StoppedGuests(dir.resolve("clone")).wiring().runtime.settings, values);
     assertThat(Layout.of(values)).isEqualTo(Layout.LEGACY);
   }
 
@@ -108,7 +109,7 @@ class LayoutTest extends TwoNodes {
   void aPluggedCardKeepsItsMtuInAMigration() throws Exception {
     set(source, Map.of("net0", "virtio,mtu=1400"));
     assertThat(source.machines().monitor(VM, "info qtree")).contains("host_mtu = 1400");
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(destination.machines().monitor(VM, "info qtree").contains("host_mtu = 1400"))
         .isTrue();
   }
@@ -129,7 +130,7 @@ class LayoutTest extends TwoNodes {
   }
 
   private void assertRebootRefused(String reason) throws Exception {
-    assertThatThrownBy(() -> source.reboot(VM, Duration.ofSeconds(1), progress))
+    assertThatThrownBy(() -> source.driver().reboot(VM, Duration.ofSeconds(1), progress))
         .isInstanceOf(Refused.class)
         .hasMessageContaining(reason);
     assertThat(state(source)).isEqualTo("running");
@@ -138,10 +139,11 @@ class LayoutTest extends TwoNodes {
   @Test
   void aNewWindowsGuestHasAMachineVersion() throws Exception {
     String series = HostProbe.of(TestedQemu.BINARY).host().version().machine();
-    source.create(
-        new VmId(101), Map.of("ostype", "win11", "machine", "q35,viommu=intel"), progress);
-    source.create(new VmId(102), Map.of("ostype", "w2k8"), progress);
-    source.create(new VmId(103), Map.of("ostype", "l26"), progress);
+    source
+        .creation()
+        .create(new VmId(101), Map.of("ostype", "win11", "machine", "q35,viommu=intel"), progress);
+    source.creation().create(new VmId(102), Map.of("ostype", "w2k8"), progress);
+    source.creation().create(new VmId(103), Map.of("ostype", "l26"), progress);
     assertThat(source.config(new VmId(101)).get("machine"))
         .hasValue("pc-q35-" + series + ",viommu=intel");
     assertThat(source.config(new VmId(102)).get("machine")).hasValue("pc-i440fx-" + series);
@@ -150,21 +152,24 @@ class LayoutTest extends TwoNodes {
 
   @Test
   void withoutPermissionAGuestGetsKvmOrDoesNotStart() throws Exception {
-    source.stop(VM, false, progress);
+    source.driver().stop(VM, false, progress);
     System.setProperty(HostProbe.ALLOW_EMULATION_PROPERTY, "0");
     try {
       if (HostProbe.of(TestedQemu.BINARY).host().kvm()) {
-        source.start(VM, false, progress);
+        source.driver().start(VM, StartOptions.DEFAULT, progress);
         assertThat(source.machines().monitor(VM, "info kvm")).contains("enabled");
         return;
       }
-      assertThatThrownBy(() -> source.start(VM, false, progress))
+      assertThatThrownBy(() -> source.driver().start(VM, StartOptions.DEFAULT, progress))
           .isInstanceOf(Refused.class)
           .hasMessageContaining("KVM is not available");
-      assertThat(destination.obstacles(VM, false)).singleElement().asString().contains("KVM");
+      assertThat(destination.launchPlanner().obstacles(VM, false))
+          .singleElement()
+          .asString()
+          .contains("KVM");
       set(source, Map.of("kvm", "0"));
-      source.start(VM, false, progress);
-      assertThat(destination.obstacles(VM, false)).isEqualTo(List.of());
+      source.driver().start(VM, StartOptions.DEFAULT, progress);
+      assertThat(destination.launchPlanner().obstacles(VM, false)).isEqualTo(List.of());
     } finally {
       System.clearProperty(HostProbe.ALLOW_EMULATION_PROPERTY);
     }

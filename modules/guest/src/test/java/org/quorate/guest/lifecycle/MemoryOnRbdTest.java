@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.BackupLog;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.model.Progress;
@@ -37,14 +38,14 @@ class MemoryOnRbdTest {
         "rbd: ceph\n\tpool memory\n\tcontent images\n",
         StandardOpenOption.APPEND);
     node.create(VM, Map.of("memory", "16", "scsi0", "ceph:0.004"));
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     BackupLog log = new BackupLog();
     try {
       node.guests.snapshots().take(VM, "awake", "", true, log);
       node.guests.snapshots().rollback(VM, "awake", log);
       assertThat(Hibernation.of(node.guests.config(VM))).isPresent();
 
-      node.guests.start(VM, false, log);
+      node.guests.driver().start(VM, StartOptions.DEFAULT, log);
 
       assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
       assertThat(node.guests.machines().monitor(VM, "info migrate")).contains("completed");
@@ -52,7 +53,7 @@ class MemoryOnRbdTest {
       assertThat(log.warnings).isEmpty();
       assertThat(dir.resolve("run")).isDirectoryNotContaining("glob:**.fuse");
     } finally {
-      node.guests.stop(VM, true, Progress.SILENT);
+      node.guests.driver().stop(VM, true, Progress.SILENT);
     }
   }
 }

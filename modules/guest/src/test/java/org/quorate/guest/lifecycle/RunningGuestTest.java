@@ -27,6 +27,7 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.LocalLocks;
 import org.quorate.guest.Quorum;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -62,8 +63,12 @@ class RunningGuestTest {
         dir.resolve("pve/storage.cfg"),
         "dir: store\n\tpath " + dir.resolve("store") + "\n\tcontent images\n");
     guests = node();
-    guests.create(
-        VM, Map.of("memory", "16", "virtio0", "store:0.01", "serial0", "socket"), Progress.SILENT);
+    guests
+        .creation()
+        .create(
+            VM,
+            Map.of("memory", "16", "virtio0", "store:0.01", "serial0", "socket"),
+            Progress.SILENT);
   }
 
   private Guests node() {
@@ -79,8 +84,8 @@ class RunningGuestTest {
 
   @AfterEach
   void nothingIsLeftRunning() throws Exception {
-    for (VmId vmid : guests.everywhere().keySet()) {
-      guests.stop(vmid, true, Progress.SILENT);
+    for (VmId vmid : guests.configs().everywhere().keySet()) {
+      guests.driver().stop(vmid, true, Progress.SILENT);
     }
     for (String made : List.of(BRIDGE + "p", BRIDGE)) {
       Program.run(List.of("ip", "link", "delete", "dev", made), LIMIT);
@@ -93,42 +98,44 @@ class RunningGuestTest {
 
   @Test
   void aGuestSleepsOnAVolumeAndGoesOnWhereItWas() throws Exception {
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     monitor("stop");
     // An address of the clock's memory, which a reset would forget. The firmware uses the same
     // ports.
     monitor("o /b 0x70 0x50");
     monitor("o /b 0x71 0x2a");
     guests.machines().pause(VM, false, false);
-    guests.hibernate(VM, Optional.empty(), Progress.SILENT);
-    assertThat(guests.running(VM)).isFalse();
-    assertThat(guests.isAsleep(VM)).isTrue();
+    guests.driver().hibernate(VM, Optional.empty(), Progress.SILENT);
+    assertThat(guests.driver().running(VM)).isFalse();
+    assertThat(guests.driver().isHibernated(VM)).isTrue();
     Path state = dir.resolve("store/images/100/vm-100-state-suspend.raw");
     assertThat(state).exists();
     assertThatThrownBy(
-            () -> guests.set(VM, ConfigChange.set(Map.of("cores", "2")), Progress.SILENT))
+            () -> guests.changes().set(VM, ConfigChange.set(Map.of("cores", "2")), Progress.SILENT))
         .hasMessageContaining("is locked (suspended)");
-    guests.start(VM, false, Progress.SILENT);
-    assertThat(guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
     monitor("stop");
     monitor("o /b 0x70 0x50");
     assertThat(monitor("i /b 0x71")).contains("0x2a");
     monitor("cont");
     assertThat(state).doesNotExist();
     assertThat(guests.config(VM).values()).doesNotContainKeys("lock", "vmstate");
-    guests.hibernate(VM, Optional.empty(), Progress.SILENT);
-    guests.set(
-        VM,
-        new ConfigChange(Map.of(), List.of("lock"), List.of(), Optional.empty(), true, false),
-        Progress.SILENT);
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().hibernate(VM, Optional.empty(), Progress.SILENT);
+    guests
+        .changes()
+        .set(
+            VM,
+            new ConfigChange(Map.of(), List.of("lock"), List.of(), Optional.empty(), true, false),
+            Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     assertThat(state).as("an unlocked guest starts anew").doesNotExist();
   }
 
   @Test
   void aGuestGoesOnWhenItsSleepIsCancelled() throws Exception {
-    guests.set(VM, ConfigChange.set(Map.of("memory", "2048")), Progress.SILENT);
-    guests.start(VM, false, Progress.SILENT);
+    guests.changes().set(VM, ConfigChange.set(Map.of("memory", "2048")), Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     Path state = dir.resolve("store/images/100/vm-100-state-suspend.raw");
     Thread sleeping = Thread.currentThread();
     Thread cancelling =
@@ -141,11 +148,11 @@ class RunningGuestTest {
                       .until(() -> streams(state));
                   sleeping.interrupt();
                 });
-    assertThatThrownBy(() -> guests.hibernate(VM, Optional.empty(), Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().hibernate(VM, Optional.empty(), Progress.SILENT))
         .isInstanceOf(InterruptedException.class);
     cancelling.join();
     assertThat(monitor("info migrate")).contains("cancelled");
-    assertThat(guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
     assertThat(guests.config(VM).values()).doesNotContainKeys("lock", "vmstate");
     assertThat(state).doesNotExist();
   }
@@ -160,49 +167,52 @@ class RunningGuestTest {
 
   @Test
   void aGuestWhoseMemoryFindsNoRoomGoesOn() throws Exception {
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     assertThatThrownBy(
-            () -> guests.hibernate(VM, Optional.of(new StorageId("nowhere")), Progress.SILENT))
+            () ->
+                guests
+                    .driver()
+                    .hibernate(VM, Optional.of(new StorageId("nowhere")), Progress.SILENT))
         .hasMessageContaining("'nowhere'");
-    assertThat(guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
     assertThat(guests.config(VM).values()).doesNotContainKeys("lock", "vmstate");
   }
 
   @Test
   void aGuestRunsIsFoundAgainAndIsDestroyed() throws Exception {
     long before = System.nanoTime();
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     System.out.printf("start took %d ms%n", (System.nanoTime() - before) / 1_000_000);
-    GuestStatus.Run run = guests.status(VM).run().orElseThrow();
+    GuestStatus.Run run = guests.driver().status(VM).run().orElseThrow();
     assertThat(run.qmpStatus()).isEqualTo("running");
     assertThat(run.memoryBytes()).isPositive();
-    assertThat(guests.serial(VM, 0)).exists();
-    assertThatThrownBy(() -> guests.start(VM, false, Progress.SILENT))
+    assertThat(guests.consoles().serial(VM, 0)).exists();
+    assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .isInstanceOf(Refused.class)
         .hasMessage("VM 100 already running");
-    assertThatThrownBy(() -> guests.destroy(VM, false, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().destroy(VM, false, false, Progress.SILENT))
         .hasMessage("VM 100 is running: stop it before destroying it");
 
     Guests afterRestart = node();
     afterRestart.adopt((vmid, what) -> {});
-    assertThat(afterRestart.status(VM).run().orElseThrow().pid()).isEqualTo(run.pid());
+    assertThat(afterRestart.driver().status(VM).run().orElseThrow().pid()).isEqualTo(run.pid());
     Files.delete(dir.resolve("run/qemu-server/100.pid"));
-    assertThatThrownBy(() -> afterRestart.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> afterRestart.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .as("found by its command line, the pid file gone")
         .hasMessage("VM 100 already running");
 
     afterRestart.machines().reset(VM, false);
-    afterRestart.stop(VM, false, Progress.SILENT);
+    afterRestart.driver().stop(VM, false, Progress.SILENT);
     ended(run.pid());
-    assertThat(guests.status(VM).word()).isEqualTo("stopped");
+    assertThat(guests.driver().status(VM).word()).isEqualTo("stopped");
     assertThat(dir.resolve("run/qemu-server")).isEmptyDirectory();
-    guests.destroy(VM, false, false, Progress.SILENT);
+    guests.driver().destroy(VM, false, false, Progress.SILENT);
     assertThat(dir.resolve("store/images/100")).doesNotExist();
   }
 
   @Test
   void aSecondQemuOnTheSameDiskIsStoppedByTheImageLock() throws Exception {
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     Path pve = dir.resolve("pve2");
     Files.createDirectories(pve.resolve("nodes/node1/qemu-server"));
     Files.copy(
@@ -212,17 +222,17 @@ class RunningGuestTest {
         new Guests(
             TestedQemu.settings(NODE, pve, dir.resolve("run2")),
             new Storages(dir.resolve("pve/storage.cfg"), NODE));
-    assertThatThrownBy(() -> elsewhere.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> elsewhere.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("start failed:")
         .hasMessageContaining("lock");
-    assertThat(elsewhere.status(VM).word()).isEqualTo("stopped");
-    assertThat(guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(elsewhere.driver().status(VM).word()).isEqualTo("stopped");
+    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
   }
 
   @Test
   void aLockThatALostNodeLeftKeepsOnlyAGuestWithoutProofFromStarting() throws Exception {
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     GuestSettings settings = TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run2"));
     Storages storages = new Storages(dir.resolve("pve/storage.cfg"), NODE);
     GuestWiring wiring =
@@ -242,7 +252,7 @@ class RunningGuestTest {
         };
     // A file system's server would know the lock, this node's kernel would not.
     Path none = Files.createFile(dir.resolve("locks"));
-    GuestStart another = wiring.guestStart(new LocalLocks(none));
+    GuestStart another = wiring.lifecycle.guestStart(new LocalLocks(none));
     assertThatThrownBy(
             () -> another.start(VM, false, false, StartOverrides.NOTHING, () -> {}, progress))
         .hasMessageContaining("lock");
@@ -250,8 +260,8 @@ class RunningGuestTest {
     another.start(VM, false, true, StartOverrides.NOTHING, () -> {}, progress).kill();
     assertThat(log).last().asString().contains("proven gone").contains("without image locks");
 
-    GuestStart real = wiring.guestStart;
-    await().until(() -> wiring.processes.find(VM).isEmpty());
+    GuestStart real = wiring.lifecycle.guestStart;
+    await().until(() -> wiring.runtime.processes.find(VM).isEmpty());
     assertThatThrownBy(
             () -> real.start(VM, false, true, StartOverrides.NOTHING, () -> {}, progress))
         .as("a process of this node holds it: it is alive")
@@ -260,61 +270,67 @@ class RunningGuestTest {
 
   @Test
   void whatHasNoEffectIsToldButDoesNotMakeTheStartDoubtful() throws Exception {
-    guests.set(VM, ConfigChange.set(Map.of("autostart", "1")), Progress.SILENT);
+    guests.changes().set(VM, ConfigChange.set(Map.of("autostart", "1")), Progress.SILENT);
     List<String> lines = new ArrayList<>();
     List<String> counted = new ArrayList<>();
-    guests.start(
-        VM,
-        false,
-        new Progress() {
-          @Override
-          public void line(String text) {
-            lines.add(text);
-          }
+    guests
+        .driver()
+        .start(
+            VM,
+            StartOptions.DEFAULT,
+            new Progress() {
+              @Override
+              public void line(String text) {
+                lines.add(text);
+              }
 
-          @Override
-          public void warn(String text) {
-            counted.add(text);
-          }
-        });
+              @Override
+              public void warn(String text) {
+                counted.add(text);
+              }
+            });
     assertThat(lines).anyMatch(line -> line.startsWith("WARN: option 'autostart' has no effect"));
     assertThat(counted).isEmpty();
   }
 
   @Test
   void aGuestWithUefiAndTpmKeepsWhatTheyStore() throws Exception {
-    guests.set(
-        VM,
-        ConfigChange.set(
-            Map.of(
-                "bios", "ovmf",
-                "efidisk0", "store:1,efitype=4m,pre-enrolled-keys=1,format=qcow2",
-                "tpmstate0", "store:1,version=v2.0")),
-        Progress.SILENT);
+    guests
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(
+                Map.of(
+                    "bios", "ovmf",
+                    "efidisk0", "store:1,efitype=4m,pre-enrolled-keys=1,format=qcow2",
+                    "tpmstate0", "store:1,version=v2.0")),
+            Progress.SILENT);
     assertThat(guests.config(VM).values().get("efidisk0")).endsWith("size=528K");
     assertThat(guests.config(VM).values().get("tpmstate0")).endsWith("size=4M");
     for (int life = 0; life < 2; life++) {
-      guests.start(VM, false, Progress.SILENT);
-      assertThat(guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
-      guests.stop(VM, false, Progress.SILENT);
+      guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+      assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+      guests.driver().stop(VM, false, Progress.SILENT);
     }
     assertThat(dir.resolve("run/qemu-server")).isEmptyDirectory();
   }
 
   @Test
   void aStartThatEndsAtItsLastStepLeavesNothing() throws Exception {
-    guests.set(
-        VM,
-        ConfigChange.set(
-            Map.of("tpmstate0", "store:1,version=v2.0", "ivshmem", "size=1,name=last-step")),
-        Progress.SILENT);
+    guests
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(
+                Map.of("tpmstate0", "store:1,version=v2.0", "ivshmem", "size=1,name=last-step")),
+            Progress.SILENT);
     GuestWiring wiring =
         new GuestWiring(
             TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run")),
             new Storages(dir.resolve("pve/storage.cfg"), NODE),
             Cluster.ALONE,
             Quorum.of(Cluster.ALONE::quorate));
-    GuestStart start = wiring.guestStart;
+    GuestStart start = wiring.lifecycle.guestStart;
     GuestStart.Check no =
         () -> {
           assertThat(dir.resolve("run/qemu-server/100.swtpm.pid")).exists();
@@ -329,8 +345,10 @@ class RunningGuestTest {
   @Test
   void aDiskForgetsWhatWasWritten() throws Exception {
     String disk = guests.config(VM).get("virtio0").orElseThrow();
-    guests.set(VM, ConfigChange.set(Map.of("virtio0", disk + ",snapshot=1")), Progress.SILENT);
-    guests.start(VM, false, Progress.SILENT);
+    guests
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("virtio0", disk + ",snapshot=1")), Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     assertThat(monitor("qemu-io forgetful-virtio0 \"write -P 7 0 64k\"")).doesNotContain("rror");
     assertThat(monitor("qemu-io forgetful-virtio0 \"read -P 7 0 64k\"")).doesNotContain("rror");
     assertThatThrownBy(
@@ -339,21 +357,23 @@ class RunningGuestTest {
                     .disks()
                     .resize(VM, "virtio0", "+1M", Optional.empty(), false, Progress.SILENT))
         .hasMessage("virtio0 has snapshot=1, and the VM runs: shut it down to make it larger");
-    guests.stop(VM, false, Progress.SILENT);
+    guests.driver().stop(VM, false, Progress.SILENT);
     assertThat(Files.readAllBytes(dir.resolve("store/images/100/vm-100-disk-0.raw")))
         .containsOnly(0);
   }
 
   @Test
   void cloudInitFindsItsDrive() throws Exception {
-    guests.set(
-        VM,
-        ConfigChange.set(Map.of("ide2", "store:cloudinit", "ciuser", "debian")),
-        Progress.SILENT);
+    guests
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(Map.of("ide2", "store:cloudinit", "ciuser", "debian")),
+            Progress.SILENT);
     assertThat(guests.config(VM).values().get("ide2"))
         .isEqualTo("store:100/vm-100-cloudinit.qcow2,media=cdrom,size=4M");
-    guests.start(VM, false, Progress.SILENT);
-    guests.stop(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    guests.driver().stop(VM, false, Progress.SILENT);
     Path iso = dir.resolve("seed.iso");
     Path volume = dir.resolve("store/images/100/vm-100-cloudinit.qcow2");
     Program.run(
@@ -379,45 +399,47 @@ class RunningGuestTest {
             + "\ntest ! -e "
             + dir.resolve("no")
             + " || { echo busy >&2; exit 3; }\n");
-    guests.set(
-        VM, ConfigChange.set(Map.of("hookscript", "store:snippets/turns.sh")), Progress.SILENT);
-    assertThatThrownBy(() -> guests.start(VM, false, Progress.SILENT))
+    guests
+        .changes()
+        .set(
+            VM, ConfigChange.set(Map.of("hookscript", "store:snippets/turns.sh")), Progress.SILENT);
+    assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("is not executable: chmod +x it");
     assertThat(script.toFile().setExecutable(true)).isTrue();
-    guests.start(VM, false, Progress.SILENT);
-    guests.stop(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    guests.driver().stop(VM, false, Progress.SILENT);
     String life = "100 pre-start\n100 post-start\n100 pre-stop\n100 post-stop\n";
     assertThat(heard).content().isEqualTo(life);
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     ProcessHandle ends =
-        ProcessHandle.of(guests.status(VM).run().orElseThrow().pid()).orElseThrow();
+        ProcessHandle.of(guests.driver().status(VM).run().orElseThrow().pid()).orElseThrow();
     ends.destroyForcibly();
     await().until(() -> !ends.isAlive());
-    guests.start(VM, false, Progress.SILENT);
-    guests.stop(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    guests.driver().stop(VM, false, Progress.SILENT);
     assertThat(heard)
         .as("each end is heard of once, before the next start")
         .content()
         .isEqualTo(life + life.replace("100 pre-stop\n", "") + life);
     Files.createFile(dir.resolve("no"));
-    assertThatThrownBy(() -> guests.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("VM 100 is not started")
         .hasMessageContaining("ended with 3 at pre-start: busy");
-    assertThat(guests.status(VM).run()).isEmpty();
+    assertThat(guests.driver().status(VM).run()).isEmpty();
   }
 
   @Test
   void aGuestThatDiedOrHangsIsCleanedUp() throws Exception {
-    guests.start(VM, false, Progress.SILENT);
-    long pid = guests.status(VM).run().orElseThrow().pid();
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    long pid = guests.driver().status(VM).run().orElseThrow().pid();
     ProcessHandle.of(pid).orElseThrow().destroyForcibly();
-    await().until(() -> guests.status(VM).run().isEmpty());
-    guests.start(VM, false, Progress.SILENT);
-    long again = guests.status(VM).run().orElseThrow().pid();
+    await().until(() -> guests.driver().status(VM).run().isEmpty());
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    long again = guests.driver().status(VM).run().orElseThrow().pid();
     Program.run(List.of("kill", "-STOP", Long.toString(again)), LIMIT);
     for (int look = 0; look < 2; look++) {
       // Each one stays in the queue of its socket, which has no room for a third.
-      assertThat(guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("unknown");
+      assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("unknown");
     }
     Guests impatient =
         new Guests(
@@ -433,7 +455,7 @@ class RunningGuestTest {
                 Duration.ofMillis(300),
                 dir.resolve("replicas")),
             new Storages(dir.resolve("pve/storage.cfg"), NODE));
-    impatient.stop(VM, false, Progress.SILENT);
+    impatient.driver().stop(VM, false, Progress.SILENT);
     ended(again);
   }
 
@@ -444,8 +466,8 @@ class RunningGuestTest {
       Path pidFile = dir.resolve("run/qemu-server/100.pid");
       Files.createDirectories(dir.resolve("run/qemu-server"));
       Files.writeString(pidFile, bystander.pid() + "\n");
-      guests.stop(VM, false, Progress.SILENT);
-      assertThat(guests.status(VM).word()).isEqualTo("stopped");
+      guests.driver().stop(VM, false, Progress.SILENT);
+      assertThat(guests.driver().status(VM).word()).isEqualTo("stopped");
       assertThat(bystander.isAlive()).isTrue();
     } finally {
       bystander.destroyForcibly();
@@ -454,21 +476,25 @@ class RunningGuestTest {
 
   @Test
   void changesToARunningGuestWaitForItsNextStart() throws Exception {
-    guests.start(VM, false, Progress.SILENT);
-    guests.set(
-        VM,
-        ConfigChange.set(Map.of("memory", "32", "name", "new", "sata1", "store:0.01")),
-        Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    guests
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(Map.of("memory", "32", "name", "new", "sata1", "store:0.01")),
+            Progress.SILENT);
     assertThat(guests.config(VM).get("memory")).contains("16");
     assertThat(guests.config(VM).get("name")).contains("new");
     assertThat(guests.config(VM).pending().values()).containsKeys("memory", "sata1");
-    guests.set(
-        VM,
-        new ConfigChange(
-            Map.of(), List.of("serial0"), List.of("memory"), Optional.empty(), false, false),
-        Progress.SILENT);
-    guests.shutdown(VM, Duration.ofMillis(200), true, false, Progress.SILENT);
-    guests.start(VM, false, Progress.SILENT);
+    guests
+        .changes()
+        .set(
+            VM,
+            new ConfigChange(
+                Map.of(), List.of("serial0"), List.of("memory"), Optional.empty(), false, false),
+            Progress.SILENT);
+    guests.driver().shutdown(VM, Duration.ofMillis(200), true, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     assertThat(guests.config(VM).pending().isEmpty()).isTrue();
     assertThat(guests.config(VM).values())
         .containsEntry("memory", "16")
@@ -478,12 +504,13 @@ class RunningGuestTest {
 
   @Test
   void theFirmwareIgnoresThePowerButtonAndThatIsSaid() throws Exception {
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     assertThatThrownBy(
-            () -> guests.shutdown(VM, Duration.ofMillis(300), false, false, Progress.SILENT))
+            () ->
+                guests.driver().shutdown(VM, Duration.ofMillis(300), false, false, Progress.SILENT))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("did not shut down within");
-    assertThat(guests.status(VM).word()).isEqualTo("running");
+    assertThat(guests.driver().status(VM).word()).isEqualTo("running");
   }
 
   @Test
@@ -496,62 +523,65 @@ class RunningGuestTest {
     String card = "virtio,link_down=1,mtu=1,bridge=" + BRIDGE;
     // The host's interfaces bear the guest's number: an earlier test's node may still remove VM's.
     VmId wired = new VmId(VM.value() + 1);
-    guests.create(wired, Map.of("memory", "16", "net0", card), Progress.SILENT);
-    guests.start(wired, false, Progress.SILENT);
+    guests.creation().create(wired, Map.of("memory", "16", "net0", card), Progress.SILENT);
+    guests.driver().start(wired, StartOptions.DEFAULT, Progress.SILENT);
     Path tap = Path.of("/sys/class/net", "tap" + wired + "i0");
     assertThat(tap.resolve("master").toRealPath().getFileName()).hasToString(BRIDGE);
     assertThat(Files.readString(tap.resolve("address"))).startsWith("fe:24:11:");
     assertThat(Files.readString(carries)).as("others use it too").isEqualTo("9000\n");
-    assertThat(guests.status(wired).run().orElseThrow().qmpStatus()).isEqualTo("running");
-    guests.stop(wired, false, Progress.SILENT);
+    assertThat(guests.driver().status(wired).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    guests.driver().stop(wired, false, Progress.SILENT);
     assertThat(tap).doesNotExist();
   }
 
   @Test
   void badArgumentsAreReportedInQemusWords() throws Exception {
-    guests.set(VM, ConfigChange.set(Map.of("args", "-device nonsense")), Progress.SILENT);
-    assertThatThrownBy(() -> guests.start(VM, false, Progress.SILENT))
+    guests.changes().set(VM, ConfigChange.set(Map.of("args", "-device nonsense")), Progress.SILENT);
+    assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("nonsense");
-    assertThat(guests.status(VM).word()).isEqualTo("stopped");
+    assertThat(guests.driver().status(VM).word()).isEqualTo("stopped");
     assertThat(dir.resolve("run/qemu-server")).isEmptyDirectory();
   }
 
   @Test
   void everyKindOfDeviceStartsInQemu() throws Exception {
-    guests.set(
-        VM,
-        ConfigChange.set(
-            Map.ofEntries(
-                Map.entry("scsihw", "virtio-scsi-single"),
-                Map.entry("scsi1", "store:0.01,iothread=1,ssd=1,discard=on,wwn=0x5000c50015ea71ac"),
-                Map.entry("scsi2", "none,media=cdrom"),
-                Map.entry("ide0", "store:0.01,format=qcow2,cache=writethrough"),
-                Map.entry("ide2", "none,media=cdrom"),
-                Map.entry("sata1", "store:0.01,cache=unsafe"),
-                Map.entry("virtio9", "store:0.01,cache=directsync"),
-                Map.entry("net0", "virtio"),
-                Map.entry("net9", "e1000"),
-                Map.entry("agent", "1"),
-                Map.entry("rng0", "source=/dev/urandom,max_bytes=1024"),
-                Map.entry("smbios1", "manufacturer=ACME"),
-                Map.entry("watchdog", "model=i6300esb,action=reset"),
-                Map.entry("cores", "2"),
-                Map.entry("cpu", "x86-64-v2-AES"))),
-        Progress.SILENT);
+    guests
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(
+                Map.ofEntries(
+                    Map.entry("scsihw", "virtio-scsi-single"),
+                    Map.entry(
+                        "scsi1", "store:0.01,iothread=1,ssd=1,discard=on,wwn=0x5000c50015ea71ac"),
+                    Map.entry("scsi2", "none,media=cdrom"),
+                    Map.entry("ide0", "store:0.01,format=qcow2,cache=writethrough"),
+                    Map.entry("ide2", "none,media=cdrom"),
+                    Map.entry("sata1", "store:0.01,cache=unsafe"),
+                    Map.entry("virtio9", "store:0.01,cache=directsync"),
+                    Map.entry("net0", "virtio"),
+                    Map.entry("net9", "e1000"),
+                    Map.entry("agent", "1"),
+                    Map.entry("rng0", "source=/dev/urandom,max_bytes=1024"),
+                    Map.entry("smbios1", "manufacturer=ACME"),
+                    Map.entry("watchdog", "model=i6300esb,action=reset"),
+                    Map.entry("cores", "2"),
+                    Map.entry("cpu", "x86-64-v2-AES"))),
+            Progress.SILENT);
     for (String machine : List.of("pc", "q35")) {
-      guests.set(VM, ConfigChange.set(Map.of("machine", machine)), Progress.SILENT);
-      guests.start(VM, false, Progress.SILENT);
-      assertThat(guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
-      guests.stop(VM, false, Progress.SILENT);
+      guests.changes().set(VM, ConfigChange.set(Map.of("machine", machine)), Progress.SILENT);
+      guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+      assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+      guests.driver().stop(VM, false, Progress.SILENT);
     }
   }
 
   /** No system runs in the guest: nobody answers, which is not known while another one waits. */
   @Test
   void anAgentThatSomebodyElseTalksWithIsNotCalledSilent() throws Exception {
-    guests.set(VM, ConfigChange.set(Map.of("agent", "1")), Progress.SILENT);
-    guests.start(VM, false, Progress.SILENT);
+    guests.changes().set(VM, ConfigChange.set(Map.of("agent", "1")), Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     Duration wait = Duration.ofSeconds(1);
     assertThatThrownBy(() -> guests.agents().ping(VM, wait))
         .hasMessageContaining("does not answer");

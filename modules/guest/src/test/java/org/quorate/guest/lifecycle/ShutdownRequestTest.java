@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.BootSector;
 import org.quorate.guest.ScriptedAgent;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.model.Progress;
@@ -43,7 +44,7 @@ class ShutdownRequestTest {
     // First it enables the power button and sets a byte of its memory, to show that it has booted.
     BootSector.write(
         dir.resolve("store/images/100/vm-100-disk-0.raw"), "ba0206b80001efc60600605a" + code);
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     await()
         .atMost(LIMIT)
         .until(() -> node.guests.machines().monitor(VM, "xp /1xb 0x6000").contains("0x5a"));
@@ -51,19 +52,19 @@ class ShutdownRequestTest {
 
   @AfterEach
   void nothingRuns() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
   }
 
   private ScriptedAgent agent() throws IOException {
-    return new ScriptedAgent(Path.of(node.wiring().runFiles.agent(VM)));
+    return new ScriptedAgent(Path.of(node.wiring().runtime.runFiles.agent(VM)));
   }
 
   private boolean shutdown() throws Exception {
-    return node.guests.shutdown(VM, LIMIT, false, false, Progress.SILENT);
+    return node.guests.driver().shutdown(VM, LIMIT, false, false, Progress.SILENT);
   }
 
   private QemuProcess qemu() throws IOException {
-    return node.wiring().processes.find(VM).orElseThrow();
+    return node.wiring().runtime.processes.find(VM).orElseThrow();
   }
 
   @Test
@@ -72,7 +73,7 @@ class ShutdownRequestTest {
     long pid = qemu().pid();
     try (ScriptedAgent agent = agent()) {
       agent.onShutdown = qemu()::terminate;
-      node.guests.reboot(VM, LIMIT, Progress.SILENT);
+      node.guests.driver().reboot(VM, LIMIT, Progress.SILENT);
     }
     assertThat(qemu().pid()).isNotEqualTo(pid);
     try (ScriptedAgent agent = agent()) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.qemu.HugePages;
 import org.quorate.guest.start.HostMemory;
@@ -73,8 +74,8 @@ class StartCheckTest {
 
   @AfterEach
   void nothingRuns() throws Exception {
-    if (node.guests.running(VM)) {
-      node.guests.stop(VM, true, Progress.SILENT);
+    if (node.guests.driver().running(VM)) {
+      node.guests.driver().stop(VM, true, Progress.SILENT);
     }
   }
 
@@ -120,7 +121,7 @@ class StartCheckTest {
   void anObstacleIsListedAndTheStartFails(String lines, String obstacle) throws Exception {
     configure(lines);
     assertThat(obstacles()).containsExactly(obstacle);
-    assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .isInstanceOfAny(IOException.class, Refused.class, InvalidInput.class);
   }
 
@@ -134,7 +135,7 @@ class StartCheckTest {
   void whatAStartDoesNotNeedIsNoObstacle(String lines) throws Exception {
     configure(lines);
     assertThat(obstacles()).isEmpty();
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   @ParameterizedTest
@@ -144,22 +145,27 @@ class StartCheckTest {
     configure(drive + ": " + image);
     assertThat(obstacles()).isEmpty();
     List<String> log = new ArrayList<>();
-    node.guests.start(
-        VM,
-        false,
-        new Progress() {
-          @Override
-          public void line(String text) {
-            log.add(text);
-          }
+    node.guests
+        .driver()
+        .start(
+            VM,
+            StartOptions.DEFAULT,
+            new Progress() {
+              @Override
+              public void line(String text) {
+                log.add(text);
+              }
 
-          @Override
-          public void warn(String text) {}
-        });
+              @Override
+              public void warn(String text) {}
+            });
     assertThat(log)
         .anyMatch(line -> line.startsWith("WARN: " + drive + ": the CD image is ejected"));
-    assertThat(node.wiring().cdImages.unused(VM, node.guests.config(VM))).containsExactly(drive);
-    node.guests.set(VM, ConfigChange.set(Map.of("virtio1", "store:0.001")), Progress.SILENT);
+    assertThat(node.wiring().volumes.cdImages.unused(VM, node.guests.config(VM)))
+        .containsExactly(drive);
+    node.guests
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("virtio1", "store:0.001")), Progress.SILENT);
     assertThat(node.guests.config(VM).pending().isEmpty()).isTrue();
     assertThat(node.guests.config(VM).get(drive)).contains(image);
   }
@@ -172,8 +178,8 @@ class StartCheckTest {
         hook, "#!/bin/sh\n[ \"$2\" != pre-start ] || truncate -s +4096 '" + image + "'\n");
     assertThat(hook.toFile().setExecutable(true)).isTrue();
     configure("ide2: store:iso/a.iso,media=cdrom;hookscript: store:snippets/hook");
-    node.guests.start(VM, false, Progress.SILENT);
-    assertThat(node.wiring().cdImages.unused(VM, node.guests.config(VM))).isEmpty();
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    assertThat(node.wiring().volumes.cdImages.unused(VM, node.guests.config(VM))).isEmpty();
     assertThat(image).as("the script ran once").hasSize(4096);
   }
 

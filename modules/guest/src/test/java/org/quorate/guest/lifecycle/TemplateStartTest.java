@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -35,11 +36,15 @@ class TemplateStartTest {
 
   @AfterEach
   void nothingRuns() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
   }
 
   private void assertRefused(String message) {
-    assertThatThrownBy(() -> node.guests.start(VM, true, Progress.SILENT))
+    assertThatThrownBy(
+            () ->
+                node.guests
+                    .driver()
+                    .start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
         .hasMessageContaining(message);
   }
 
@@ -63,7 +68,7 @@ class TemplateStartTest {
   @ValueSource(strings = {"0", "no", "OFF", "false"})
   void everySpellingOfFalseTurnsTheBasesIntoDisks(String off) throws Exception {
     node.guests.clones().template(VM, Progress.SILENT);
-    node.guests.set(VM, ConfigChange.set(Map.of("template", off)), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(Map.of("template", off)), Progress.SILENT);
     assertThat(node.guests.config(VM).get("virtio0").orElseThrow()).contains("vm-100-disk-0");
   }
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.BootSector;
 import org.quorate.guest.Quorum;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.guest.vm.Guests;
@@ -62,7 +63,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
 
   @AfterEach
   void nothingRuns() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
     Program.run(List.of("umount", dir.resolve("store").toString()), LIMIT);
   }
 
@@ -72,13 +73,13 @@ class PauseTrackerTest implements PauseTracker.Listener {
     options.putAll(more);
     node.create(VM, options);
     BootSector.write(dir.resolve("store/images/100/vm-100-disk-0.raw"), code);
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   /** The state as lists show it, after a poll. */
   private String polled() throws Exception {
-    var unused = node.guests.standstills().poll(this);
-    return node.guests.list().getFirst().run().orElseThrow().qmpStatus();
+    var unused = node.guests.pauses().poll(this);
+    return node.guests.driver().list().getFirst().run().orElseThrow().qmpStatus();
   }
 
   private void awaitState(String state) {
@@ -105,7 +106,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
   void aFullStorageIsNamedAndTheGuestResumesWhenItHasRoom() throws Exception {
     pausedByAFullStorage();
     assertThat(polled()).isEqualTo("io-error");
-    assertThat(node.guests.list().getFirst().reason().orElseThrow())
+    assertThat(node.guests.driver().list().getFirst().reason().orElseThrow())
         .contains("storage 'store' is full (disk virtio0)");
     assertThat(heard).singleElement().asString().contains("storage 'store' is full");
     Files.delete(dir.resolve("store/filler"));
@@ -120,7 +121,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
     node.guests.machines().pause(VM, true, false);
     Files.delete(dir.resolve("store/filler"));
     assertThat(List.of(polled(), polled())).containsOnly("io-error");
-    assertThat(node.guests.status(VM).reason().orElseThrow()).contains("qm resume 100");
+    assertThat(node.guests.driver().status(VM).reason().orElseThrow()).contains("qm resume 100");
     node.guests.machines().pause(VM, false, false);
     assertThat(polled()).isEmpty();
   }
@@ -129,7 +130,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
   @Tag(Suite.GUESTS)
   void aStorageTooFullForTheCloudInitDriveKeepsAGuestFromStarting() throws Exception {
     pausedByAFullStorage();
-    node.guests.stop(VM, false, Progress.SILENT);
+    node.guests.driver().stop(VM, false, Progress.SILENT);
     assertThat(node.guests.startCheck().of(VM).obstacles()).isEmpty();
     Files.writeString(
         node.file(VM),
@@ -138,7 +139,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
     assertThat(node.guests.startCheck().of(VM).obstacles())
         .containsExactly(
             new StartObstacle(StartObstacle.Kind.STORAGE_FULL, "store", "storage 'store' is full"));
-    assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .isInstanceOf(IOException.class);
   }
 
@@ -157,13 +158,13 @@ class PauseTrackerTest implements PauseTracker.Listener {
   }
 
   private String asked() throws Exception {
-    return node.guests.status(VM).run().orElseThrow().qmpStatus();
+    return node.guests.driver().status(VM).run().orElseThrow().qmpStatus();
   }
 
   @Test
   void aNodeWithoutQuorumResumesNothing() throws Exception {
     pausedByAFailedWrite();
-    var unused = new Guests(node.wiring(Quorum.of(() -> false))).standstills().poll(this);
+    var unused = new Guests(node.wiring(Quorum.of(() -> false))).pauses().poll(this);
     assertThat(asked()).isEqualTo("io-error");
     awaitState("");
   }
@@ -173,11 +174,12 @@ class PauseTrackerTest implements PauseTracker.Listener {
     pausedByAFailedWrite();
     Files.writeString(node.file(VM), "lock: backup\n", StandardOpenOption.APPEND);
     node.wiring()
+        .runtime
         .processes
         .blocks(VM)
         .whileStill(
             () -> {
-              var unused = node.guests.standstills().poll(this);
+              var unused = node.guests.pauses().poll(this);
             });
     assertThat(asked()).isEqualTo("io-error");
     awaitState("");
@@ -194,7 +196,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
   void aPauseIsShownAtOnceAndIsNoFault() throws Exception {
     start("ebfe", Map.of());
     node.guests.machines().pause(VM, true, false);
-    assertThat(node.guests.list().getFirst().reason().orElseThrow()).startsWith("paused");
+    assertThat(node.guests.driver().list().getFirst().reason().orElseThrow()).startsWith("paused");
     assertThat(List.of(polled(), polled())).containsOnly("paused");
     assertThat(heard).isEmpty();
   }
@@ -205,9 +207,10 @@ class PauseTrackerTest implements PauseTracker.Listener {
     start("ba0505b001eeebfe", Map.of("args", "-device pvpanic -action panic=pause"));
     awaitState("guest-panicked");
     assertThat(heard).singleElement().asString().contains("panicked");
-    assertThatThrownBy(() -> node.guests.shutdown(VM, LIMIT, false, false, Progress.SILENT))
+    assertThatThrownBy(
+            () -> node.guests.driver().shutdown(VM, LIMIT, false, false, Progress.SILENT))
         .hasMessageContaining("cannot shut down: the guest's kernel has panicked");
-    assertThat(node.guests.shutdown(VM, Duration.ofDays(1), true, false, Progress.SILENT))
+    assertThat(node.guests.driver().shutdown(VM, Duration.ofDays(1), true, false, Progress.SILENT))
         .isFalse();
   }
 
@@ -217,6 +220,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
     start("ba0406b80024efebfe", Map.of());
     awaitState("suspended");
     node.guests.machines().pause(VM, false, false);
-    assertThat(node.guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(node.guests.driver().status(VM).run().orElseThrow().qmpStatus())
+        .isEqualTo("running");
   }
 }

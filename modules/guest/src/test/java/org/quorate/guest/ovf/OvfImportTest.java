@@ -78,9 +78,7 @@ class OvfImportTest {
 
   private void take(String descriptor, Charset charset) throws Exception {
     Path file = Files.write(dir.resolve("export/web.ovf"), descriptor.getBytes(charset));
-    node.guests
-        .descriptors()
-        .take(VM, file, new StorageId("store"), Optional.empty(), Progress.SILENT);
+    node.guests.ovf().take(VM, file, new StorageId("store"), Optional.empty(), Progress.SILENT);
   }
 
   @Test
@@ -126,7 +124,7 @@ class OvfImportTest {
           .isInstanceOf(InvalidInput.class)
           .hasMessageContaining(one.getValue());
     }
-    assertThat(node.guests.everywhere()).isEmpty();
+    assertThat(node.guests.configs().everywhere()).isEmpty();
   }
 
   @Test
@@ -135,7 +133,7 @@ class OvfImportTest {
     Arrays.fill(bytes, 64 << 10, bytes.length - 1024, (byte) 7);
     Files.write(image, bytes);
     assertThatThrownBy(() -> take(good, StandardCharsets.UTF_8)).isNotNull();
-    assertThat(node.guests.everywhere()).isEmpty();
+    assertThat(node.guests.configs().everywhere()).isEmpty();
     assertThat(dir.resolve("store/images/100")).doesNotExist();
   }
 }

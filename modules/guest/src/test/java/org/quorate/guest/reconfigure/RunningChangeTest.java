@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.vm.Guests;
@@ -70,26 +71,28 @@ class RunningChangeTest {
         new Guests(
             TestedQemu.settings(node, dir.resolve("pve"), dir.resolve("run")),
             new Storages(dir.resolve("pve/storage.cfg"), node));
-    guests.create(
-        VM,
-        Map.of(
-            "memory", "16",
-            "virtio0", "store:0.01",
-            "scsi1", "none,media=cdrom",
-            "net0", "virtio",
-            "ide2", "store:iso/a.iso,media=cdrom"),
-        Progress.SILENT);
-    guests.start(VM, false, Progress.SILENT);
+    guests
+        .creation()
+        .create(
+            VM,
+            Map.of(
+                "memory", "16",
+                "virtio0", "store:0.01",
+                "scsi1", "none,media=cdrom",
+                "net0", "virtio",
+                "ide2", "store:iso/a.iso,media=cdrom"),
+            Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   @AfterEach
   void nothingIsLeftRunning() throws Exception {
-    guests.stop(VM, true, Progress.SILENT);
+    guests.driver().stop(VM, true, Progress.SILENT);
   }
 
   private void set(String key, String value) throws Exception {
     told.clear();
-    guests.set(VM, ConfigChange.set(Map.of(key, value)), progress);
+    guests.changes().set(VM, ConfigChange.set(Map.of(key, value)), progress);
   }
 
   private JsonNode ask(String command, Map<String, ?> arguments) throws Exception {
@@ -124,12 +127,14 @@ class RunningChangeTest {
     set("scsi1", "store:iso/a.iso,media=cdrom");
     assertThat(medium("scsi1")).isEqualTo("a.iso");
     assertThat(guests.config(VM).pending().isEmpty()).isTrue();
-    assertThat(guests.status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
   }
 
   @Test
   void whatMustWaitIsSaid() throws Exception {
-    guests.set(VM, ConfigChange.set(Map.of("memory", "32", "cores", "2", "name", "new")), progress);
+    guests
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("memory", "32", "cores", "2", "name", "new")), progress);
     assertThat(told).containsExactly("cores, memory take effect when the VM is started next");
     set("memory", "16");
     assertThat(told).as("as it is, so nothing waits").isEmpty();
@@ -145,27 +150,32 @@ class RunningChangeTest {
 
   @Test
   void disksAndCardsComeAtOnce() throws Exception {
-    guests.set(
-        VM,
-        ConfigChange.set(Map.of("scsi2", "store:0.01", "virtio1", "store:0.01", "net1", "virtio")),
-        progress);
+    guests
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(
+                Map.of("scsi2", "store:0.01", "virtio1", "store:0.01", "net1", "virtio")),
+            progress);
     assertThat(told).hasSize(2).allMatch(line -> line.contains("allocated"));
     assertThat(guests.config(VM).pending().isEmpty()).isTrue();
     assertThat(devices()).contains("scsi2", "virtio1", "net1");
     assertThat(medium("virtio1")).isEqualTo("vm-100-disk-2.raw");
     told.clear();
-    guests.set(VM, ConfigChange.delete("scsi2"), progress);
+    guests.changes().set(VM, ConfigChange.delete("scsi2"), progress);
     assertThat(told).isEmpty();
     assertThat(devices()).doesNotContain("scsi2");
     assertThat(guests.config(VM).values()).containsEntry("unused0", "store:100/vm-100-disk-1.raw");
-    guests.set(VM, ConfigChange.set(Map.of("scsi3", "store:100/vm-100-disk-1.raw")), progress);
+    guests
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("scsi3", "store:100/vm-100-disk-1.raw")), progress);
     assertThat(devices()).contains("scsi3");
   }
 
   /** This one has no system that would answer, as when it still boots. */
   @Test
   void aCardThatTheSystemKeepsGoesAtTheNextStart() throws Exception {
-    guests.set(VM, ConfigChange.delete("net0"), progress);
+    guests.changes().set(VM, ConfigChange.delete("net0"), progress);
     assertThat(told)
         .containsExactly(
             "net0: not while the VM runs: the VM's system does not let go of 'net0'",
@@ -237,8 +247,8 @@ class RunningChangeTest {
           .as(place.getKey())
           .isEqualTo(place.getValue());
     }
-    guests.stop(VM, false, Progress.SILENT);
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().stop(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     theDiskIsSlow();
   }
 
@@ -251,24 +261,29 @@ class RunningChangeTest {
     assertThat(told).last().isEqualTo("ide2 takes effect when the VM is started next");
     assertThat(medium("ide2")).isEqualTo("a.iso");
     assertThat(guests.config(VM).get("ide2").orElseThrow()).contains("a.iso");
-    guests.set(
-        VM,
-        new ConfigChange(Map.of(), List.of(), List.of("ide2"), Optional.empty(), false, false),
-        progress);
+    guests
+        .changes()
+        .set(
+            VM,
+            new ConfigChange(Map.of(), List.of(), List.of("ide2"), Optional.empty(), false, false),
+            progress);
     assertThat(guests.config(VM).pending().isEmpty()).isTrue();
   }
 
   @Test
   void aDiskDeletedByForceIsFreedAtTheNextStart() throws Exception {
     Path image = dir.resolve("store/images/100/vm-100-disk-0.raw");
-    guests.set(
-        VM,
-        new ConfigChange(Map.of(), List.of("virtio0"), List.of(), Optional.empty(), false, true),
-        progress);
+    guests
+        .changes()
+        .set(
+            VM,
+            new ConfigChange(
+                Map.of(), List.of("virtio0"), List.of(), Optional.empty(), false, true),
+            progress);
     assertThat(image).exists();
     assertThat(guests.config(VM).text()).contains("delete: !virtio0");
-    guests.stop(VM, false, Progress.SILENT);
-    guests.start(VM, false, progress);
+    guests.driver().stop(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, progress);
     assertThat(image).doesNotExist();
     assertThat(guests.config(VM).values()).doesNotContainKeys("virtio0", "unused0");
   }

@@ -166,7 +166,7 @@ record EndedCommand(String name, Work before, Work work) {
               "store:0.01,format=qcow2"));
       command.before().run(node.guests, Progress.SILENT);
       before = configurations();
-      running = node.guests.running(VM);
+      running = node.guests.driver().running(VM);
     }
 
     /** One that has another's files. */
@@ -182,41 +182,46 @@ record EndedCommand(String name, Work before, Work work) {
     void begin(RecoveryListener findings) throws Exception {
       GuestWiring wiring = node.wiring();
       new OrphanedAllocations(
-              wiring.settings,
-              wiring.store,
-              wiring.storages,
-              wiring.locks,
-              wiring.processes,
-              wiring.allocationLocks,
-              wiring.allocations,
-              wiring.reassignment,
-              wiring.diskMoveFactory,
+              wiring.runtime.settings,
+              wiring.runtime.store,
+              wiring.runtime.storages,
+              wiring.runtime.locks,
+              wiring.runtime.processes,
+              wiring.runtime.allocationLocks,
+              wiring.runtime.allocations,
+              wiring.volumes.reassignment,
+              wiring.volumes.diskMoveFactory,
               Cluster.ALONE,
               findings)
           .look();
       Snapshots snapshots =
           new Snapshots(
-              wiring.store,
-              wiring.storages,
-              wiring.locker,
-              wiring.processes,
-              wiring.hibernation,
-              wiring.diskSnapshots,
-              wiring.newDisksFactory,
-              wiring.guestStop);
+              wiring.runtime.store,
+              wiring.runtime.storages,
+              wiring.runtime.locker,
+              wiring.runtime.processes,
+              wiring.lifecycle.hibernation,
+              wiring.volumes.diskSnapshots,
+              wiring.volumes.newDisksFactory,
+              wiring.lifecycle.guestStop);
       InterruptedChanges begun =
           new InterruptedChanges(
-              wiring.store, wiring.locks, Cluster.ALONE, snapshots, wiring.clones, findings);
-      for (VmId vmid : node.guests.everywhere().keySet()) {
+              wiring.runtime.store,
+              wiring.runtime.locks,
+              Cluster.ALONE,
+              snapshots,
+              wiring.copies.clones,
+              findings);
+      for (VmId vmid : node.guests.configs().everywhere().keySet()) {
         begun.find(vmid, node.guests.config(vmid));
       }
       begun.look();
       requireTidy(command + ", " + place.getFileName());
-      assertThat(node.guests.everywhere()).containsKey(VM);
-      for (VmId vmid : node.guests.everywhere().keySet()) {
+      assertThat(node.guests.configs().everywhere()).containsKey(VM);
+      for (VmId vmid : node.guests.configs().everywhere().keySet()) {
         assertThat(node.guests.config(vmid).get("smbios1")).as(place + ", " + vmid).isPresent();
       }
-      assertThat(node.wiring().allocations.all()).isEmpty();
+      assertThat(node.wiring().runtime.allocations.all()).isEmpty();
     }
 
     /** Gives the command; why it failed. */
@@ -240,7 +245,7 @@ record EndedCommand(String name, Work before, Work work) {
     }
 
     boolean isAsBefore() throws IOException {
-      return configurations().equals(before) && node.guests.running(VM) == running;
+      return configurations().equals(before) && node.guests.driver().running(VM) == running;
     }
 
     private List<Path> files(String below) throws IOException {
@@ -254,7 +259,7 @@ record EndedCommand(String name, Work before, Work work) {
 
     void requireTidy(String when) throws Exception {
       SortedSet<String> named = new TreeSet<>();
-      for (VmId vmid : node.guests.everywhere().keySet()) {
+      for (VmId vmid : node.guests.configs().everywhere().keySet()) {
         VmConfig config = node.guests.config(vmid);
         assertThat(config.get("lock").filter(lock -> !lock.equals("suspended"))).as(when).isEmpty();
         for (VolumeId volume : GuestDisks.owned(vmid, config)) {
@@ -278,7 +283,7 @@ record EndedCommand(String name, Work before, Work work) {
 
     private void requireSnapshots(VolumeId volume, VmConfig config, String when) throws Exception {
       if (!running && command.name().matches("snapshot|rollback|delsnapshot")) {
-        VolumeSnapshots snapshots = node.wiring().storages.snapshots(volume).orElseThrow();
+        VolumeSnapshots snapshots = node.wiring().runtime.storages.snapshots(volume).orElseThrow();
         assertThat(snapshots.has("kept")).as(when).isEqualTo(config.snapshots().contains("kept"));
         assertThat(snapshots.has("before.rollback")).as(when).isFalse();
       }
@@ -293,11 +298,11 @@ record EndedCommand(String name, Work before, Work work) {
     }
 
     private void requireRunsOrEndedNow(String when) throws Exception {
-      if (node.guests.running(VM)) {
-        assertThat(node.guests.status(VM).run().orElseThrow().qmpStatus())
+      if (node.guests.driver().running(VM)) {
+        assertThat(node.guests.driver().status(VM).run().orElseThrow().qmpStatus())
             .as(when)
             .isEqualTo("running");
-        assertThat(node.wiring().processes.blocks(VM).jobs()).as(when).isEmpty();
+        assertThat(node.wiring().runtime.processes.blocks(VM).jobs()).as(when).isEmpty();
       } else {
         assertThat(files("run"))
             .as(when)
@@ -312,8 +317,8 @@ record EndedCommand(String name, Work before, Work work) {
     }
 
     void end() throws Exception {
-      if (node.guests.running(VM)) {
-        node.guests.stop(VM, true, Progress.SILENT);
+      if (node.guests.driver().running(VM)) {
+        node.guests.driver().stop(VM, true, Progress.SILENT);
       }
     }
   }

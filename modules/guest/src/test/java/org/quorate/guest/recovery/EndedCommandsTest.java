@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
@@ -55,6 +56,7 @@ class EndedCommandsTest {
     Backups.Wish wish = new Backups.Wish(new StorageId("store"), "zstd", 0);
     archive =
         node.wiring()
+            .runtime
             .storages
             .path(node.guests.backups().take(VM, wish, LocalDateTime.now(), Progress.SILENT));
   }
@@ -64,16 +66,18 @@ class EndedCommandsTest {
           new EndedCommand(
               "create",
               (guests, progress) ->
-                  guests.create(
-                      OTHER,
-                      Map.of(
-                          "scsi0",
-                          "store:0.01,format=qcow2",
-                          "ide2",
-                          "store:cloudinit",
-                          "net0",
-                          "virtio"),
-                      progress)),
+                  guests
+                      .creation()
+                      .create(
+                          OTHER,
+                          Map.of(
+                              "scsi0",
+                              "store:0.01,format=qcow2",
+                              "ide2",
+                              "store:cloudinit",
+                              "net0",
+                              "virtio"),
+                          progress)),
           new EndedCommand("set", EndedCommandsTest::change),
           new EndedCommand("clone", EndedCommandsTest::copy),
           new EndedCommand(
@@ -88,7 +92,7 @@ class EndedCommandsTest {
           new EndedCommand("disk move", EndedCommandsTest::move),
           new EndedCommand(
               "disk reassign",
-              (guests, progress) -> guests.create(OTHER, Map.of(), progress),
+              (guests, progress) -> guests.creation().create(OTHER, Map.of(), progress),
               (guests, progress) ->
                   guests
                       .disks()
@@ -110,10 +114,12 @@ class EndedCommandsTest {
           new EndedCommand(
               "cloudinit update",
               (guests, progress) ->
-                  guests.set(VM, ConfigChange.set(Map.of("ide2", "store:cloudinit")), progress),
+                  guests
+                      .changes()
+                      .set(VM, ConfigChange.set(Map.of("ide2", "store:cloudinit")), progress),
               (guests, progress) -> guests.cloudInit().update(VM)),
           new EndedCommand(
-              "destroy", (guests, progress) -> guests.destroy(VM, true, false, progress)));
+              "destroy", (guests, progress) -> guests.driver().destroy(VM, true, false, progress)));
 
   private static final List<EndedCommand> RESTORES =
       List.of(
@@ -127,7 +133,9 @@ class EndedCommandsTest {
               "set",
               EndedCommandsTest::start,
               (guests, progress) ->
-                  guests.set(VM, ConfigChange.set(Map.of("scsi1", "other:0.01")), progress)),
+                  guests
+                      .changes()
+                      .set(VM, ConfigChange.set(Map.of("scsi1", "other:0.01")), progress)),
           new EndedCommand("disk resize", EndedCommandsTest::start, EndedCommandsTest::grow),
           new EndedCommand("disk move", EndedCommandsTest::start, EndedCommandsTest::move),
           new EndedCommand(
@@ -144,11 +152,11 @@ class EndedCommandsTest {
           new EndedCommand(
               "suspend",
               EndedCommandsTest::start,
-              (guests, progress) -> guests.hibernate(VM, Optional.empty(), progress)),
+              (guests, progress) -> guests.driver().hibernate(VM, Optional.empty(), progress)),
           new EndedCommand(
               "stop",
               EndedCommandsTest::start,
-              (guests, progress) -> guests.stop(VM, false, progress)));
+              (guests, progress) -> guests.driver().stop(VM, false, progress)));
 
   private static void restore(Guests guests, VmId vmid, Progress progress) throws Exception {
     Restores.Wish wish = new Restores.Wish(Optional.empty(), true, false);
@@ -156,13 +164,14 @@ class EndedCommandsTest {
   }
 
   private static void start(Guests guests, Progress progress) throws Exception {
-    guests.start(VM, false, progress);
+    guests.driver().start(VM, StartOptions.DEFAULT, progress);
   }
 
   private static void change(Guests guests, Progress progress) throws Exception {
     Map<String, String> set = Map.of("scsi1", "other:0.01", "cores", "2");
-    guests.set(
-        VM, new ConfigChange(set, List.of("virtio1"), List.of(), ANY, false, true), progress);
+    guests
+        .changes()
+        .set(VM, new ConfigChange(set, List.of("virtio1"), List.of(), ANY, false, true), progress);
   }
 
   private static void copy(Guests guests, Progress progress) throws Exception {

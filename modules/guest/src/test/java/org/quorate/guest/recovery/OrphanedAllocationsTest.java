@@ -38,20 +38,20 @@ class OrphanedAllocationsTest {
     wiring = node.wiring();
     node.create(VM, Map.of("scsi0", "store:0.01"));
     node.create(NEW, Map.of("scsi0", "store:0.01"));
-    wiring.allocations.write("one", new Making(true, NEW, VM, List.of(DISK)));
+    wiring.runtime.allocations.write("one", new Making(true, NEW, VM, List.of(DISK)));
   }
 
   private void look() throws Exception {
     new OrphanedAllocations(
-            wiring.settings,
-            wiring.store,
-            wiring.storages,
-            wiring.locks,
-            wiring.processes,
-            wiring.allocationLocks,
-            wiring.allocations,
-            wiring.reassignment,
-            wiring.diskMoveFactory,
+            wiring.runtime.settings,
+            wiring.runtime.store,
+            wiring.runtime.storages,
+            wiring.runtime.locks,
+            wiring.runtime.processes,
+            wiring.runtime.allocationLocks,
+            wiring.runtime.allocations,
+            wiring.volumes.reassignment,
+            wiring.volumes.diskMoveFactory,
             Cluster.ALONE,
             (vmid, what) -> told.add(what))
         .look();
@@ -68,24 +68,24 @@ class OrphanedAllocationsTest {
     assertThat(node.guests.config(NEW).text()).isEqualTo(before.text());
     assertThat(isThere()).isTrue();
     assertThat(told).isEmpty();
-    assertThat(wiring.allocations.all()).isEmpty();
+    assertThat(wiring.runtime.allocations.all()).isEmpty();
   }
 
   @Test
   void aDiskThatAnotherGuestNamesStays() throws Exception {
-    wiring.store.write(NEW, VmConfig.empty().with("lock", "clone"));
-    wiring.store.write(VM, node.guests.config(VM).with("scsi1", DISK + ",size=11M"));
+    wiring.runtime.store.write(NEW, VmConfig.empty().with("lock", "clone"));
+    wiring.runtime.store.write(VM, node.guests.config(VM).with("scsi1", DISK + ",size=11M"));
     look();
     assertThat(isThere()).isTrue();
     assertThat(told).containsExactly("VM 900131, which was being made, was removed");
-    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
+    assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
   }
 
   @Test
   void whatSomebodyIsMakingIsLeftAlone() throws Exception {
-    wiring.store.delete(NEW);
-    wiring.allocations.remove("one");
-    NewDisks made = wiring.newDisksFactory.ofNew(NEW, "clone", VM);
+    wiring.runtime.store.delete(NEW);
+    wiring.runtime.allocations.remove("one");
+    NewDisks made = wiring.volumes.newDisksFactory.ofNew(NEW, "clone", VM);
     made.add(DISK);
     Thread other = Thread.ofPlatform().start(this::lookQuietly);
     other.join();
@@ -93,8 +93,8 @@ class OrphanedAllocationsTest {
     assertThat(node.guests.config(NEW).get("lock")).isEqualTo(Optional.of("clone"));
     made.undo();
     assertThat(isThere()).isFalse();
-    assertThat(node.guests.everywhere()).containsOnlyKeys(VM);
-    assertThat(wiring.allocations.all()).isEmpty();
+    assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
+    assertThat(wiring.runtime.allocations.all()).isEmpty();
   }
 
   private void lookQuietly() {

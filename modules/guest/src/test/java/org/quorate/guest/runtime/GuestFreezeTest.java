@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.ScriptedAgent;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -43,21 +44,24 @@ class GuestFreezeTest {
   void aRunningGuestWithAnAgent() throws Exception {
     node = new StoppedGuests(dir);
     node.create(VM, Map.of("memory", "16", "agent", "1", "vmstatestorage", "store"));
-    node.guests.start(VM, false, Progress.SILENT);
-    agent = new ScriptedAgent(Path.of(node.wiring().runFiles.agent(VM)));
-    marker = Path.of(node.wiring().runFiles.frozen(VM));
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    agent = new ScriptedAgent(Path.of(node.wiring().runtime.runFiles.agent(VM)));
+    marker = Path.of(node.wiring().runtime.runFiles.frozen(VM));
   }
 
   @AfterEach
   void stop() throws Exception {
     agent.close();
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
   }
 
   private void frozenFor(Duration timeout, Uninterruptible.Action work) throws Exception {
     var timeouts = new GuestFreeze.Timeouts(PATIENCE, timeout, Duration.ofMillis(50));
     new GuestFreeze(
-            node.wiring().settings, node.wiring().runFiles, node.wiring().processes, timeouts)
+            node.wiring().runtime.settings,
+            node.wiring().runtime.runFiles,
+            node.wiring().runtime.processes,
+            timeouts)
         .during(VM, node.guests.config(VM), log, work);
   }
 
@@ -162,7 +166,7 @@ class GuestFreezeTest {
   @Test
   void aBackupInterruptedBeforeAnUpgradeIsThawedWithoutAMarker() throws Exception {
     agent.frozen = true;
-    node.wiring().store.write(VM, node.guests.config(VM).with("lock", "backup"));
+    node.wiring().runtime.store.write(VM, node.guests.config(VM).with("lock", "backup"));
     node.guests.adopt((vmid, what) -> {});
     awaitThawed();
   }

@@ -22,7 +22,7 @@ class NicReconnectTest {
         new Guests(
                 GuestSettings.of(node, dir.resolve("pve"), dir.resolve("run")),
                 new Storages(dir.resolve("pve/storage.cfg"), node))
-            .cables();
+            .nics();
     for (int poll = 0; poll < 20; poll++) {
       assertThat(cables.poll(Progress.SILENT)).isFalse();
     }

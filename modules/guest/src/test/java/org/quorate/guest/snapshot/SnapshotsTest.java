@@ -87,9 +87,9 @@ class SnapshotsTest {
         .containsPattern(
             "(?s)parent: first\n.*\n\n\\[first]\n#about first\nboot: .*snaptime: [0-9]{10}\n");
     fill(2);
-    node.guests.set(VM, ConfigChange.set(Map.of("cores", "4")), Progress.SILENT);
-    node.guests.set(VM, ConfigChange.set(Map.of("scsi2", "store:0.01")), Progress.SILENT);
-    node.guests.set(VM, ConfigChange.delete("scsi1"), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(Map.of("cores", "4")), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(Map.of("scsi2", "store:0.01")), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.delete("scsi1"), Progress.SILENT);
     String generation = config().get("vmgenid").orElseThrow();
 
     rollback("first");
@@ -106,8 +106,9 @@ class SnapshotsTest {
   @Test
   void aDiskThatOnlyALaterSnapshotHasStaysAsUnused() throws Exception {
     take("first");
-    node.guests.set(
-        VM, ConfigChange.set(Map.of("scsi2", "store:0.01,format=qcow2")), Progress.SILENT);
+    node.guests
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("scsi2", "store:0.01,format=qcow2")), Progress.SILENT);
     take("second");
 
     rollback("first");
@@ -142,7 +143,7 @@ class SnapshotsTest {
     assertThatThrownBy(() -> take("there")).hasMessageContaining("already: delete it first");
     assertThatThrownBy(() -> take("current")).isInstanceOf(InvalidInput.class);
     assertThatThrownBy(() -> rollback("nope")).hasMessage("VM 100 has no snapshot 'nope'");
-    node.guests.set(VM, ConfigChange.set(Map.of("scsi2", "store:0.01")), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(Map.of("scsi2", "store:0.01")), Progress.SILENT);
     String before = config().text();
     assertThatThrownBy(() -> take("more"))
         .isInstanceOf(Refused.class)
@@ -178,7 +179,7 @@ class SnapshotsTest {
     assertThatThrownBy(() -> rollback("first"))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("has no snapshot 'first'");
-    DiskSnapshots disks = node.wiring().diskSnapshots;
+    DiskSnapshots disks = node.wiring().volumes.diskSnapshots;
     DiskRollback rollback =
         new DiskRollback(disks, DiskSnapshots.disks(config().values()).values(), "first", false);
     assertThatThrownBy(() -> rollback.run(Progress.SILENT)).isInstanceOf(IOException.class);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
@@ -55,7 +56,7 @@ class UnfinishedRollbackTest {
 
   @AfterEach
   void nothingIsLeftRunning() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
   }
 
   private VmConfig config() throws Exception {
@@ -63,11 +64,11 @@ class UnfinishedRollbackTest {
   }
 
   private Path file(int disk) throws Exception {
-    return node.wiring().storages.path(volumes.get(disk));
+    return node.wiring().runtime.storages.path(volumes.get(disk));
   }
 
   private VolumeSnapshots snapshots(int disk) throws Exception {
-    return node.wiring().storages.snapshots(volumes.get(disk)).orElseThrow();
+    return node.wiring().runtime.storages.snapshots(volumes.get(disk)).orElseThrow();
   }
 
   private void fill(int pattern) throws Exception {
@@ -90,12 +91,12 @@ class UnfinishedRollbackTest {
   private void mark(String snapshot, String state) throws Exception {
     SortedMap<String, String> values = new TreeMap<>(config().snapshot(snapshot).orElseThrow());
     values.put("snapstate", state);
-    node.wiring().store.write(VM, config().withSnapshot(snapshot, values, ""));
+    node.wiring().runtime.store.write(VM, config().withSnapshot(snapshot, values, ""));
   }
 
   private void markBegun() throws Exception {
     mark("first", "rollback");
-    node.wiring().store.write(VM, config().with("lock", "rollback"));
+    node.wiring().runtime.store.write(VM, config().with("lock", "rollback"));
   }
 
   /** What a daemon leaves that is killed between the two disks. */
@@ -109,8 +110,8 @@ class UnfinishedRollbackTest {
   private void nextDaemon() throws Exception {
     InterruptedChanges begun =
         new InterruptedChanges(
-            node.wiring().store,
-            node.wiring().locks,
+            node.wiring().runtime.store,
+            node.wiring().runtime.locks,
             Cluster.ALONE,
             node.guests.snapshots(),
             node.guests.clones(),
@@ -125,7 +126,7 @@ class UnfinishedRollbackTest {
   }
 
   private void unlock() throws Exception {
-    node.wiring().store.write(VM, config().without("lock"));
+    node.wiring().runtime.store.write(VM, config().without("lock"));
   }
 
   @ParameterizedTest
@@ -161,10 +162,14 @@ class UnfinishedRollbackTest {
   void neitherUnlockingNorSkippingTheLockStartsAMix() throws Exception {
     guest(QCOW2);
     killedHalfWay();
-    assertThatThrownBy(() -> node.guests.start(VM, true, Progress.SILENT))
+    assertThatThrownBy(
+            () ->
+                node.guests
+                    .driver()
+                    .start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
         .hasMessageContaining("may be a mix");
     unlock();
-    assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("may be a mix");
     assertThatThrownBy(() -> node.guests.snapshots().take(VM, "mix", "", Progress.SILENT))
         .hasMessageContaining("may be a mix");
@@ -195,6 +200,7 @@ class UnfinishedRollbackTest {
     VmConfig before = config();
     // The incomplete one comes first, by its name and in the file.
     node.wiring()
+        .runtime
         .store
         .write(
             VM,
@@ -249,7 +255,7 @@ class UnfinishedRollbackTest {
   void aSnapshotOfRawAndQcow2DisksIsCloned() throws Exception {
     guest(QCOW2);
     for (VolumeId disk : DiskSnapshots.disks(node.guests.config(cloneFirst()).values()).values()) {
-      assertHolds(node.wiring().storages.path(disk), THEN, RANGE);
+      assertHolds(node.wiring().runtime.storages.path(disk), THEN, RANGE);
     }
   }
 
@@ -264,7 +270,7 @@ class UnfinishedRollbackTest {
     fill(THEN);
     VmConfig clone = node.guests.config(cloneFirst());
     assertThat(clone.get("scsi0").orElseThrow()).endsWith("size=12M");
-    assertHolds(node.wiring().storages.path(GuestDisks.volume(clone, "scsi0")), NOW, RANGE);
+    assertHolds(node.wiring().runtime.storages.path(GuestDisks.volume(clone, "scsi0")), NOW, RANGE);
   }
 
   @Test

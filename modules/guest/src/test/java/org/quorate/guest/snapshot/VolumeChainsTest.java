@@ -16,6 +16,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
@@ -41,13 +42,16 @@ class VolumeChainsTest {
   void aDiskWithOneSnapshotBehindIt() throws Exception {
     node = new StoppedGuests(dir);
     node.create(VM, Map.of("scsi0", "store:0.01,format=qcow2"));
-    top = node.wiring().storages.path(DISK);
+    top = node.wiring().runtime.storages.path(DISK);
     write(top, 1, "0 64k");
     Files.move(top, top.resolveSibling(MEMBER));
     run("qemu-img", "create", "-f", "qcow2", "-F", "qcow2", "-b", MEMBER, top.toString());
     write(top, 2, "1M 64k");
     VmConfig config = node.guests.config(VM);
-    node.wiring().store.write(VM, config.withSnapshot("first", new TreeMap<>(config.values()), ""));
+    node.wiring()
+        .runtime
+        .store
+        .write(VM, config.withSnapshot("first", new TreeMap<>(config.values()), ""));
   }
 
   private void assertRefused(String what, ThrowingCallable operation) throws Exception {
@@ -117,7 +121,7 @@ class VolumeChainsTest {
   void aMemberThatAnotherDiskReadsIsNotFreed() throws Exception {
     Path second = top.resolveSibling("vm-100-disk-1.qcow2");
     run("qemu-img", "create", "-f", "qcow2", "-F", "qcow2", "-b", MEMBER, second.toString());
-    node.wiring().storages.free(VolumeId.parse("store:100/vm-100-disk-1.qcow2"));
+    node.wiring().runtime.storages.free(VolumeId.parse("store:100/vm-100-disk-1.qcow2"));
     assertHolds(top, 1, "0 64k");
   }
 
@@ -125,7 +129,7 @@ class VolumeChainsTest {
   void qcow2OnLvmIsKnownByItsName() throws Exception {
     Files.writeString(
         dir.resolve("pve/storage.cfg"), "lvm: san\n\tvgname san\n", StandardOpenOption.APPEND);
-    VolumeChains chains = new VolumeChains(node.wiring().storages);
+    VolumeChains chains = new VolumeChains(node.wiring().runtime.storages);
     for (VolumeChains.Operation operation : VolumeChains.Operation.values()) {
       chains.require(operation, VolumeId.parse("san:vm-100-disk-0"));
       assertThatThrownBy(() -> chains.require(operation, VolumeId.parse("san:vm-100-disk-0.qcow2")))
@@ -139,8 +143,8 @@ class VolumeChainsTest {
     assertThatThrownBy(() -> node.create(OTHER, fresh)).hasMessageContaining("can only be raw");
 
     VmConfig config = VmConfig.empty().with("tpmstate0", DISK + ",version=v2.0");
-    node.wiring().store.write(VM, config);
-    assertThatThrownBy(() -> node.guests.start(VM, false, Progress.SILENT))
+    node.wiring().runtime.store.write(VM, config);
+    assertThatThrownBy(() -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("--format raw");
     assertHolds(top, 2, "1M 64k");
   }
@@ -160,7 +164,7 @@ class VolumeChainsTest {
         base,
         top.resolveSibling(MEMBER).toString());
 
-    assertThatThrownBy(() -> node.guests.destroy(OTHER, false, false, Progress.SILENT))
+    assertThatThrownBy(() -> node.guests.driver().destroy(OTHER, false, false, Progress.SILENT))
         .hasMessageContaining("needed by linked clones, of VM 100");
   }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -60,7 +61,7 @@ class DebianGuestTest {
 
   @AfterEach
   void stop() throws Exception {
-    node.guests.stop(VM, true, Progress.SILENT);
+    node.guests.driver().stop(VM, true, Progress.SILENT);
   }
 
   @Test
@@ -134,11 +135,11 @@ class DebianGuestTest {
                 dir.resolve("console"),
                 "console=ttyS0 quiet norandmaps mitigations=off no_timer_check"));
     node.create(VM, options);
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   private void plug(Map<String, String> devices) throws Exception {
-    node.guests.set(VM, ConfigChange.set(devices), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(devices), Progress.SILENT);
     assertThat(node.guests.config(VM).values())
         .containsKeys(devices.keySet().toArray(String[]::new));
   }

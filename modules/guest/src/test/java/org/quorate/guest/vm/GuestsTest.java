@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -50,11 +51,11 @@ class GuestsTest {
   }
 
   private void create(Map<String, String> options) throws Exception {
-    guests.create(VM, options, Progress.SILENT);
+    guests.creation().create(VM, options, Progress.SILENT);
   }
 
   private void set(ConfigChange change) throws Exception {
-    guests.set(VM, change, Progress.SILENT);
+    guests.changes().set(VM, change, Progress.SILENT);
   }
 
   @Test
@@ -68,7 +69,7 @@ class GuestsTest {
     assertThat(config.get("boot")).contains("order=virtio0;net0");
     assertThat(config.get("meta").orElseThrow()).contains("creation-qemu=");
     assertThat(config.get("lock")).isEmpty();
-    assertThat(guests.list())
+    assertThat(guests.driver().list())
         .singleElement()
         .satisfies(
             guest -> {
@@ -81,13 +82,13 @@ class GuestsTest {
   void aCreateThatFailsLeavesNothing() throws Exception {
     Files.writeString(dir.resolve("store"), "a file where the storage should be");
     assertThatThrownBy(() -> create(Map.of("virtio0", "store:1"))).isInstanceOf(IOException.class);
-    assertThat(guests.everywhere()).isEmpty();
+    assertThat(guests.configs().everywhere()).isEmpty();
     assertThatThrownBy(() -> create(Map.of("virtio0", "nope:1")))
         .isInstanceOf(InvalidInput.class)
         .hasMessage("storage 'nope' is not defined in storage.cfg");
     assertThatThrownBy(() -> create(Map.of("virtio0", "store:7/vm-101-disk-0.raw")))
         .isInstanceOf(InvalidInput.class);
-    assertThat(guests.everywhere()).isEmpty();
+    assertThat(guests.configs().everywhere()).isEmpty();
   }
 
   @Test
@@ -134,7 +135,10 @@ class GuestsTest {
                 });
     taken.await();
     assertThatThrownBy(
-            () -> impatient.set(VM, ConfigChange.set(Map.of("cores", "2")), Progress.SILENT))
+            () ->
+                impatient
+                    .changes()
+                    .set(VM, ConfigChange.set(Map.of("cores", "2")), Progress.SILENT))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("busy with the task 'qmigrate' of root@pam (" + task + ")");
     told.countDown();
@@ -159,10 +163,10 @@ class GuestsTest {
     String lun = "/dev/disk/by-id/wwn-0x6001";
     VmId other = new VmId(101);
     create(Map.of("scsi0", lun));
-    assertThatThrownBy(() -> guests.create(other, Map.of("scsi1", lun), Progress.SILENT))
+    assertThatThrownBy(() -> guests.creation().create(other, Map.of("scsi1", lun), Progress.SILENT))
         .isInstanceOf(InvalidInput.class)
         .hasMessage("scsi1: VM 100 has this disk already: add shared=1 if both may write to it");
-    guests.create(other, Map.of("scsi1", lun + ",shared=1"), Progress.SILENT);
+    guests.creation().create(other, Map.of("scsi1", lun + ",shared=1"), Progress.SILENT);
     set(ConfigChange.set(Map.of("scsi0", lun + ",cache=none")));
   }
 
@@ -203,16 +207,18 @@ class GuestsTest {
 
   @Test
   void whatHasNoEffectIsSaidWhenItIsSet() throws Exception {
-    guests.create(VM, Map.of("autostart", "1", "name", "web"), progress);
+    guests.creation().create(VM, Map.of("autostart", "1", "name", "web"), progress);
     assertThat(told).singleElement().asString().contains("'autostart'");
     told.clear();
-    guests.set(VM, ConfigChange.set(Map.of("net0", "virtio,firewall=1", "cores", "2")), progress);
+    guests
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("net0", "virtio,firewall=1", "cores", "2")), progress);
     assertThat(told).singleElement().asString().contains("net0").contains("'firewall'");
     told.clear();
-    guests.set(VM, ConfigChange.set(Map.of("arch", "aarch64")), progress);
+    guests.changes().set(VM, ConfigChange.set(Map.of("arch", "aarch64")), progress);
     assertThat(told).singleElement().asString().contains("'aarch64'");
     told.clear();
-    guests.set(VM, ConfigChange.set(Map.of("tags", "a")), progress);
+    guests.changes().set(VM, ConfigChange.set(Map.of("tags", "a")), progress);
     assertThat(told).isEmpty();
   }
 
@@ -224,7 +230,7 @@ class GuestsTest {
   void anUnusedDiskOfAStorageThatIsGoneIsLeftAndNamed() throws Exception {
     create(Map.of());
     Files.writeString(file(), "memory: 64\nunused0: gone:100/vm-100-disk-0.raw\n");
-    guests.set(VM, ConfigChange.delete("unused0"), progress);
+    guests.changes().set(VM, ConfigChange.delete("unused0"), progress);
     assertThat(Files.readString(file())).isEqualTo("memory: 64\n");
     assertThat(told)
         .containsExactly(
@@ -266,25 +272,25 @@ class GuestsTest {
   @Test
   void destroyingFreesEveryDisk() throws Exception {
     create(Map.of("virtio0", "store:0.01", "protection", "1"));
-    assertThatThrownBy(() -> guests.destroy(VM, false, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().destroy(VM, false, false, Progress.SILENT))
         .hasMessageContaining("is protected");
     set(ConfigChange.set(Map.of("protection", "0", "description", "bye\n")));
     set(ConfigChange.delete("virtio0"));
     Files.writeString(dir.resolve("store/images/100/vm-100-disk-7.raw"), "forgotten");
-    guests.destroy(VM, true, false, Progress.SILENT);
-    assertThat(guests.everywhere()).isEmpty();
+    guests.driver().destroy(VM, true, false, Progress.SILENT);
+    assertThat(guests.configs().everywhere()).isEmpty();
     assertThat(dir.resolve("store/images/100")).doesNotExist();
   }
 
   @Test
   void aLockedGuestIsLeftAlone() throws Exception {
     create(Map.of("lock", "migrate"));
-    assertThatThrownBy(() -> guests.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("VM 100 is locked (migrate)");
     assertThatThrownBy(() -> set(ConfigChange.set(Map.of("cores", "2"))))
         .hasMessageContaining("is locked");
-    assertThatThrownBy(() -> guests.destroy(VM, false, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().destroy(VM, false, false, Progress.SILENT))
         .hasMessageContaining("is locked");
     set(new ConfigChange(Map.of(), List.of("lock"), List.of(), Optional.empty(), true, false));
     assertThat(guests.config(VM).get("lock")).isEmpty();
@@ -293,15 +299,15 @@ class GuestsTest {
   @Test
   void whatIsMissingIsNamedBeforeAnythingIsStarted() throws Exception {
     create(Map.of("virtio0", "store:0.01", "net0", "virtio,bridge=nobr9"));
-    assertThatThrownBy(() -> guests.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessage("bridge 'nobr9' does not exist on this node");
     set(ConfigChange.set(Map.of("net0", "virtio", "args", "-kernel /nowhere/vmlinuz")));
-    assertThatThrownBy(() -> guests.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessage("args: file '/nowhere/vmlinuz' does not exist on this node");
     Files.delete(dir.resolve("store/images/100/vm-100-disk-0.raw"));
-    assertThatThrownBy(() -> guests.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessage("virtio0: volume 'store:100/vm-100-disk-0.raw' does not exist on this node");
-    assertThat(guests.status(VM).word()).isEqualTo("stopped");
+    assertThat(guests.driver().status(VM).word()).isEqualTo("stopped");
   }
 
   @Test
@@ -310,7 +316,11 @@ class GuestsTest {
     Path there = dir.resolve("pve/nodes/node2/qemu-server");
     Files.createDirectories(there);
     Files.move(dir.resolve("pve/nodes/node1/qemu-server/100.conf"), there.resolve("100.conf"));
-    assertThatThrownBy(() -> guests.start(VM, true, Progress.SILENT))
+    assertThatThrownBy(
+            () ->
+                guests
+                    .driver()
+                    .start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT))
         .isInstanceOf(Refused.class)
         .hasMessage("VM 100 is on node 'node2', not on 'node1'");
     assertThatThrownBy(() -> create(Map.of())).hasMessage("VM 100 already exists on node 'node2'");
@@ -318,11 +328,11 @@ class GuestsTest {
 
   @Test
   void stoppingAStoppedGuestIsFineAndAnUnknownOneIsNamed() throws Exception {
-    assertThatThrownBy(() -> guests.stop(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> guests.driver().stop(VM, false, Progress.SILENT))
         .hasMessage("VM 100 does not exist");
     create(Map.of());
-    guests.stop(VM, false, Progress.SILENT);
-    guests.shutdown(VM, Duration.ZERO, false, false, Progress.SILENT);
+    guests.driver().stop(VM, false, Progress.SILENT);
+    guests.driver().shutdown(VM, Duration.ZERO, false, false, Progress.SILENT);
     assertThatThrownBy(() -> guests.machines().reset(VM, false))
         .hasMessage("VM 100 is not running");
   }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.IscsiServer;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -48,14 +49,14 @@ class IscsiGuestTest extends TwoNodes {
       Files.writeString(dir.resolve("pve/" + node + ".cfg"), san, StandardOpenOption.APPEND);
     }
     try (IscsiServer server = IscsiServer.start(dir, BYTES)) {
-      source.stop(VM, false, Progress.SILENT);
-      source.set(VM, ConfigChange.set(Map.of("virtio1", "san:lun1")), Progress.SILENT);
+      source.driver().stop(VM, false, Progress.SILENT);
+      source.changes().set(VM, ConfigChange.set(Map.of("virtio1", "san:lun1")), Progress.SILENT);
       assertThat(source.config(VM).get("virtio1")).contains("san:lun1,size=16M");
-      source.start(VM, false, Progress.SILENT);
+      source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
       write(source, "-P 5 1M 1M");
       assertThat(at(server, 1 << 20)).isEqualTo(5);
 
-      source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+      source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
       await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
       write(destination, "-P 6 2M 1M");
       assertThat(at(server, 1 << 20)).isEqualTo(5);
@@ -67,7 +68,7 @@ class IscsiGuestTest extends TwoNodes {
       assertThat(destination.config(VM).get("unused0")).contains("san:lun1");
       write(destination, "-P 7 3M 1M");
       assertThat(at(server, 3 << 20)).as("written after it left").isZero();
-      destination.stop(VM, true, Progress.SILENT);
+      destination.driver().stop(VM, true, Progress.SILENT);
       byte[] moved = Files.readAllBytes(dir.resolve("store/images/100/vm-100-disk-1.raw"));
       assertThat(new int[] {moved[1 << 20], moved[2 << 20], moved[3 << 20]})
           .containsExactly(5, 6, 7);

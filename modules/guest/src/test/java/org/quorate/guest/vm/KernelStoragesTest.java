@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ReplicatedGuest;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.replication.Basis;
 import org.quorate.model.NodeName;
@@ -70,12 +71,12 @@ public class KernelStoragesTest extends ReplicatedGuest {
   }
 
   private void with(String disk) throws Exception {
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     ConfigChange other =
         new ConfigChange(
             Map.of("scsi0", disk), List.of("virtio0"), List.of(), Optional.empty(), false, false);
-    source.set(VM, other, Progress.SILENT);
-    source.start(VM, false, Progress.SILENT);
+    source.changes().set(VM, other, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   private static void write(Guests node, String pattern) throws Exception {
@@ -130,7 +131,7 @@ public class KernelStoragesTest extends ReplicatedGuest {
     source.snapshots().delete(VM, "first", false, Progress.SILENT);
     source.disks().resize(VM, "scsi0", "+4M", Optional.empty(), false, Progress.SILENT);
 
-    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
     assertThat(volumes("thin", NODE1)).isEmpty();
     write(destination, "-P 6 2M 1M");
@@ -145,15 +146,15 @@ public class KernelStoragesTest extends ReplicatedGuest {
     write(destination, "-P 7 3M 1M");
     reads(file, "-P 5 1M 1M", "-P 6 2M 1M", "-P 7 3M 1M");
     way.set(new Direct(source));
-    destination.migrations().migrate(VM, NODE1, TERMS, false, progress);
+    destination.liveMigration().migrate(VM, NODE1, TERMS, false, progress);
     await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
     write(source, "-P 8 4M 1M");
     reads(file, "-P 7 3M 1M", "-P 8 4M 1M");
     move(source, "thin");
     assertThat(file).doesNotExist();
     reads(device("thin", NODE1, VolumeId.parse(disk(source)).name()), "-P 5 1M 1M", "-P 8 4M 1M");
-    source.stop(VM, false, Progress.SILENT);
-    source.destroy(VM, true, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source.driver().destroy(VM, true, false, Progress.SILENT);
     assertThat(volumes("thin", NODE1)).isEmpty();
   }
 
@@ -167,7 +168,7 @@ public class KernelStoragesTest extends ReplicatedGuest {
     write(source, "-P 5 0 1M");
     copy(source, NODE2);
     write(source, "-P 6 0 16M");
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
 
     assertThatThrownBy(() -> source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress))
         .isInstanceOf(IOException.class);
@@ -180,17 +181,17 @@ public class KernelStoragesTest extends ReplicatedGuest {
   void aTemplateKeepsItsReplica(String storage) throws Exception {
     with(storage + ":0.02");
     write(source, "-P 5 1M 1M");
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     source.clones().template(VM, progress);
 
     copy(source, NODE2);
     copy(source, NODE2);
-    source.handOver(VM, NODE2, false, progress);
+    source.offlineMigration().handOver(VM, NODE2, false, progress);
 
     VolumeId base = VolumeId.parse(disk(destination));
     new Storages(dir.resolve("pve/node2.cfg"), NODE2).activate(base);
     reads(device(storage, NODE2, base.name()), "-P 5 1M 1M");
-    destination.destroy(VM, false, false, progress);
+    destination.driver().destroy(VM, false, false, progress);
     assertThat(volumes(storage, NODE1)).noneMatch(name -> name.startsWith("base-"));
   }
 
@@ -217,8 +218,8 @@ public class KernelStoragesTest extends ReplicatedGuest {
     // ZFS knows what changed, also when QEMU was another one.
     write(source, "-P 4 6M 64k");
     write(source, "-z -u 1M 512k");
-    source.stop(VM, false, Progress.SILENT);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     write(source, "-P 3 9M 64k");
     copy(source, NODE2);
     assertThat(bases(destination))
@@ -230,15 +231,15 @@ public class KernelStoragesTest extends ReplicatedGuest {
     copy(source, NODE2);
     source.snapshots().rollback(VM, "first", Progress.SILENT);
     source.snapshots().delete(VM, "first", false, Progress.SILENT);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     copy(source, NODE2);
     reads(replica, "-P 4 6M 64k");
 
     // Node 1 is lost after it wrote more.
     write(source, "-P 7 2M 1M");
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     giveToNode2();
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     write(destination, "-P 8 3M 1M");
     reads(replica, "-P 6 2M 1M", "-P 8 3M 1M");
     copy(destination, NODE1);
@@ -248,7 +249,7 @@ public class KernelStoragesTest extends ReplicatedGuest {
         .hasSize(2)
         .anyMatch(name -> name.matches("vm-100-conflict-[0-9]+-[0-9]+-disk-0"));
     way.set(new Direct(source));
-    destination.migrations().migrate(VM, NODE1, TERMS.withLocalDisks(), false, progress);
+    destination.liveMigration().migrate(VM, NODE1, TERMS.withLocalDisks(), false, progress);
     await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
     write(source, "-P 9 4M 1M");
     reads(device(storage, NODE1, "vm-100-disk-0"), "-P 8 3M 1M", "-P 9 4M 1M");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.NfsServer;
 import org.quorate.guest.ReplicatedGuest;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.volume.GuestImages;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -123,10 +124,10 @@ class NfsGuestTest extends ReplicatedGuest {
     write(source, disk, "-P 9 1M 1M");
     source.snapshots().rollback(VM, "first", progress);
     source.snapshots().delete(VM, "first", false, progress);
-    source.start(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     write(source, disk, "-P 6 2M 1M");
 
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
     write(destination, disk, "-P 7 3M 1M");
 

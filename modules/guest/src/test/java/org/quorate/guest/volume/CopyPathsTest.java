@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.blocks.Blocks;
@@ -58,7 +59,7 @@ class CopyPathsTest extends TwoNodes {
   @BeforeEach
   void stopped() throws Exception {
     targets = new FailingTargets(dir);
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
   }
 
   @AfterEach
@@ -68,7 +69,9 @@ class CopyPathsTest extends TwoNodes {
 
   /** Gives the guest a local disk of 64 MiB with 1 MiB of data. */
   private Path disk(String options) throws Exception {
-    source.set(VM, ConfigChange.set(Map.of("scsi0", "own:0.0625," + options)), Progress.SILENT);
+    source
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("scsi0", "own:0.0625," + options)), Progress.SILENT);
     Path file = file(source, "own-node1");
     write(file, 7, DATA);
     return file;
@@ -84,7 +87,7 @@ class CopyPathsTest extends TwoNodes {
   }
 
   private void start() throws Exception {
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   private void move(DiskFormat format, Progress told) throws Exception {
@@ -92,14 +95,14 @@ class CopyPathsTest extends TwoNodes {
   }
 
   private void migrate(Progress told) throws Exception {
-    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, told);
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, told);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
   }
 
   /** The stopped move that copies; another storage rules out the way by a replica. */
   private void migrateStopped() throws Exception {
     var storages = TargetStorages.parse("own:other");
-    source.move(VM, NODE2, TERMS.withLocalDisks(storages), false, progress);
+    source.driver().migrateOffline(VM, NODE2, TERMS.withLocalDisks(storages), false, progress);
   }
 
   private void guestRuns(String command) throws Exception {
@@ -165,7 +168,9 @@ class CopyPathsTest extends TwoNodes {
   @ParameterizedTest
   @ValueSource(strings = {"format=raw", "format=qcow2", "format=raw,iothread=1"})
   void aLiveMigrationKeepsADiskThin(String options) throws Exception {
-    source.set(VM, ConfigChange.set(Map.of("scsihw", "virtio-scsi-single")), Progress.SILENT);
+    source
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("scsihw", "virtio-scsi-single")), Progress.SILENT);
     write(disk(options), 0, "32M 16M");
     start();
     migrate(progress);
@@ -182,7 +187,9 @@ class CopyPathsTest extends TwoNodes {
   @ParameterizedTest
   @CsvSource({"0 2M,0", "0 2M,1", "1100k 300k,0"})
   void whatIsZeroedAfterItWasCopiedArrivesAsZeros(String range, int ioThread) throws Exception {
-    source.set(VM, ConfigChange.set(Map.of("scsihw", "virtio-scsi-single")), Progress.SILENT);
+    source
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("scsihw", "virtio-scsi-single")), Progress.SILENT);
     write(disk("discard=on,iothread=" + ioThread), 7, "0 1M");
     start();
     AtomicBoolean done = new AtomicBoolean();
@@ -300,7 +307,7 @@ class CopyPathsTest extends TwoNodes {
             new VmId(101), none, none, none, Optional.of(OTHER), Optional.empty(), true);
     assertThatThrownBy(() -> source.clones().clone(VM, wish, progress))
         .isInstanceOf(IOException.class);
-    assertThat(source.everywhere()).containsOnlyKeys(VM);
+    assertThat(source.configs().everywhere()).containsOnlyKeys(VM);
     assertThatThrownBy(() -> source.imports().take(VM, disk, OTHER, Optional.empty(), progress))
         .isInstanceOf(IOException.class);
     assertThat(source.config(VM).get("unused0")).isEmpty();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -57,7 +58,7 @@ class ImageReferencesTest {
 
   @AfterEach
   void noGuest() throws Exception {
-    var left = node.wiring().processes.kill(VM);
+    var left = node.wiring().runtime.processes.kill(VM);
   }
 
   private static void run(Object... argv) throws Exception {
@@ -89,16 +90,16 @@ class ImageReferencesTest {
   }
 
   private void start() throws Exception {
-    node.guests.start(VM, false, Progress.SILENT);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   private void set(String key, String value) throws Exception {
-    node.guests.set(VM, ConfigChange.set(Map.of(key, value)), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(Map.of(key, value)), Progress.SILENT);
   }
 
   private List<Path> openFiles() throws Exception {
     List<Path> open = new ArrayList<>();
-    long pid = node.wiring().processes.find(VM).orElseThrow().pid();
+    long pid = node.wiring().runtime.processes.find(VM).orElseThrow().pid();
     try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + pid + "/fd"))) {
       for (Path descriptor : descriptors.toList()) {
         try {
@@ -123,7 +124,7 @@ class ImageReferencesTest {
       configure(drive);
       start();
       assertThat(openFiles()).as(drive).contains(disk, base).doesNotContain(marker);
-      node.guests.stop(VM, false, Progress.SILENT);
+      node.guests.driver().stop(VM, false, Progress.SILENT);
     }
   }
 
@@ -139,7 +140,7 @@ class ImageReferencesTest {
     set("virtio0", DISK + ",cache=writeback");
     assertThat(
             Image.isShownAs(
-                disk.toString(), node.wiring().processes.blocks(VM).file("drive-virtio0")))
+                disk.toString(), node.wiring().runtime.processes.blocks(VM).file("drive-virtio0")))
         .as("an interrupted move still recognizes the disk")
         .isTrue();
     assertThat(openFiles()).contains(disk, base).doesNotContain(marker);
@@ -151,13 +152,13 @@ class ImageReferencesTest {
     overlayWithoutFormat();
     Files.delete(marker);
     configure("scsi0: " + DISK);
-    var storages = node.wiring().storages;
+    var storages = node.wiring().runtime.storages;
     var snapshots = storages.snapshots(VolumeId.parse(DISK)).orElseThrow();
     snapshots.take("one");
     snapshots.rollback("one");
     storages.grow(VolumeId.parse(DISK), new DiskSize(2 << 20), false);
     var volume = storages.find(VolumeId.parse(DISK)).orElseThrow();
-    try (DiskCopy.Source old = node.wiring().diskCopy.open(volume, Optional.of("one"))) {
+    try (DiskCopy.Source old = node.wiring().volumes.diskCopy.open(volume, Optional.of("one"))) {
       assertThat(old.size().bytes()).isEqualTo(1 << 20);
     }
     snapshots.delete("one");
@@ -192,7 +193,7 @@ class ImageReferencesTest {
     wrong.put(List.of("../101/vm-101-disk-1.raw", "qcow2"), "declares the format 'qcow2'");
     wrong.put(List.of(marker.toString(), "raw"), "is no disk of its storage");
     wrong.put(List.of("json:{\"driver\":\"null-co\"}", "raw"), "is no disk of its storage");
-    var storages = node.wiring().storages;
+    var storages = node.wiring().runtime.storages;
     VolumeId id = VolumeId.parse(DISK);
     for (var one : wrong.entrySet()) {
       overlay(disk, one.getKey().get(0), one.getKey().get(1));
@@ -220,7 +221,7 @@ class ImageReferencesTest {
     run("qemu-img", "create", "-f", "qcow2", disk, "1M");
     configure("scsi0: " + DISK + ",format=raw");
     start();
-    try (var qmp = node.wiring().processes.qmp(VM)) {
+    try (var qmp = node.wiring().runtime.processes.qmp(VM)) {
       var blocks = qmp.execute("query-block", Map.of(), Duration.ofSeconds(30));
       assertThat(blocks.findValuesAsString("drv")).containsExactly("qcow2");
     }
@@ -232,7 +233,7 @@ class ImageReferencesTest {
     configure("scsi0: " + DISK);
     node.guests.snapshots().take(VM, "one", "", Progress.SILENT);
     Files.delete(base);
-    var snapshots = node.wiring().storages.snapshots(VolumeId.parse(DISK)).orElseThrow();
+    var snapshots = node.wiring().runtime.storages.snapshots(VolumeId.parse(DISK)).orElseThrow();
     assertThat(snapshots.has("one")).isTrue();
     node.guests.snapshots().delete(VM, "one", false, Progress.SILENT);
     assertThat(snapshots.has("one")).isFalse();
@@ -270,8 +271,8 @@ class ImageReferencesTest {
     configure("ide2: store:iso/vm-100-cloudinit.iso,media=cdrom");
     start();
     assertThat(openFiles()).contains(iso).doesNotContain(marker);
-    node.guests.stop(VM, false, Progress.SILENT);
-    node.guests.destroy(VM, true, false, Progress.SILENT);
+    node.guests.driver().stop(VM, false, Progress.SILENT);
+    node.guests.driver().destroy(VM, true, false, Progress.SILENT);
     assertThat(iso).hasSameBinaryContentAs(base);
   }
 

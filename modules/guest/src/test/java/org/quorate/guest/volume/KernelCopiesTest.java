@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ConfigStore;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
@@ -66,7 +67,7 @@ class KernelCopiesTest extends TwoNodes {
               .formatted(node),
           StandardOpenOption.APPEND);
     }
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
   }
 
   private Storages storagesOf(NodeName node) {
@@ -81,7 +82,7 @@ class KernelCopiesTest extends TwoNodes {
   }
 
   private void set(String key, String value) throws Exception {
-    source.set(VM, ConfigChange.set(Map.of(key, value)), Progress.SILENT);
+    source.changes().set(VM, ConfigChange.set(Map.of(key, value)), Progress.SILENT);
   }
 
   private void move(String storage) throws Exception {
@@ -101,26 +102,28 @@ class KernelCopiesTest extends TwoNodes {
   void aDiskStaysThinOnThinLvm() throws Exception {
     set("scsi0", "own:0.03125");
     write(disk(NODE1, VM, "scsi0"), 7, DATA);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     move("thin");
     assertThin(NODE1);
-    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
     assertThin(NODE2);
-    destination.stop(VM, false, Progress.SILENT);
+    destination.driver().stop(VM, false, Progress.SILENT);
     way.set(new Direct(source));
-    destination.move(
-        VM, NODE1, TERMS.withLocalDisks(TargetStorages.parse("thin:zfs")), false, progress);
+    destination
+        .driver()
+        .migrateOffline(
+            VM, NODE1, TERMS.withLocalDisks(TargetStorages.parse("thin:zfs")), false, progress);
     move("thin");
     assertThin(NODE1);
-    source.destroy(VM, true, false, Progress.SILENT);
+    source.driver().destroy(VM, true, false, Progress.SILENT);
   }
 
   @Test
   void anInterruptedRollbackIsResumedAndItsSnapshotIsCloned() throws Exception {
     set("scsi0", "thin:0.004");
     set("scsi1", "zfs:0.004");
-    source.set(VM, ConfigChange.delete("virtio0"), Progress.SILENT);
+    source.changes().set(VM, ConfigChange.delete("virtio0"), Progress.SILENT);
     List<String> keys = List.of("scsi0", "scsi1");
     for (String key : keys) {
       write(disk(NODE1, VM, key), 1, DATA);
@@ -153,7 +156,7 @@ class KernelCopiesTest extends TwoNodes {
       assertHolds(disk(NODE1, VM, key), 1, DATA);
       assertHolds(disk(NODE1, clone, key), 1, DATA);
     }
-    source.destroy(VM, true, false, Progress.SILENT);
+    source.driver().destroy(VM, true, false, Progress.SILENT);
   }
 
   private ConfigStore store() {
@@ -175,9 +178,9 @@ class KernelCopiesTest extends TwoNodes {
     run("lvchange", "--activate", "n", "node1/" + top, "node1/" + member);
     store().write(VM, source.config(VM).with("scsi0", "thick:" + top + ",size=4M"));
 
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     assertThatThrownBy(() -> move("own")).hasMessageContaining("qcow2 volume on LVM");
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     move("own");
     assertThat(source.config(VM).get("scsi0").orElseThrow()).endsWith("size=4M");
     assertHolds(disk(NODE1, VM, "scsi0"), 7, DATA);

@@ -39,10 +39,12 @@ class ProtectionTest {
   }
 
   private void change(Map<String, String> set, boolean force, String... delete) throws Exception {
-    node.guests.set(
-        VM,
-        new ConfigChange(set, List.of(delete), List.of(), Optional.empty(), false, force),
-        Progress.SILENT);
+    node.guests
+        .changes()
+        .set(
+            VM,
+            new ConfigChange(set, List.of(delete), List.of(), Optional.empty(), false, force),
+            Progress.SILENT);
   }
 
   private void assertRefused(ThrowingCallable operation) throws Exception {
@@ -52,7 +54,11 @@ class ProtectionTest {
   }
 
   private VolumeId allocate() throws Exception {
-    return node.wiring().storages.allocate(STORE, VM, DiskFormat.RAW, new DiskSize(1 << 20)).id();
+    return node.wiring()
+        .runtime
+        .storages
+        .allocate(STORE, VM, DiskFormat.RAW, new DiskSize(1 << 20))
+        .id();
   }
 
   @Test
@@ -84,7 +90,7 @@ class ProtectionTest {
     node.create(taker, Map.of());
     change(Map.of("protection", "1"), false);
     Disks disks = node.guests.disks();
-    assertRefused(() -> node.guests.destroy(VM, true, true, Progress.SILENT));
+    assertRefused(() -> node.guests.driver().destroy(VM, true, true, Progress.SILENT));
     assertRefused(
         () ->
             disks.move(
@@ -101,9 +107,9 @@ class ProtectionTest {
                 new Reassignment.Place(VM, "scsi0", Optional.empty()),
                 new Reassignment.Place(taker, "scsi0", Optional.empty()),
                 Progress.SILENT));
-    assertRefused(() -> node.wiring().storages.requireFreeable(unreferenced));
+    assertRefused(() -> node.wiring().runtime.storages.requireFreeable(unreferenced));
     change(Map.of("protection", "0"), false);
-    node.wiring().storages.requireFreeable(unreferenced);
+    node.wiring().runtime.storages.requireFreeable(unreferenced);
   }
 
   @Test

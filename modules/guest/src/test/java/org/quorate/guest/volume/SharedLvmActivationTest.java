@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
@@ -40,14 +41,16 @@ class SharedLvmActivationTest extends TwoNodes {
   }
 
   private void set(Map<String, String> options) throws Exception {
-    source.set(VM, ConfigChange.set(options), progress);
+    source.changes().set(VM, ConfigChange.set(options), progress);
   }
 
   private void delete(String key) throws Exception {
-    source.set(
-        VM,
-        new ConfigChange(Map.of(), List.of(key), List.of(), Optional.empty(), false, false),
-        progress);
+    source
+        .changes()
+        .set(
+            VM,
+            new ConfigChange(Map.of(), List.of(key), List.of(), Optional.empty(), false, false),
+            progress);
   }
 
   @Test
@@ -56,27 +59,28 @@ class SharedLvmActivationTest extends TwoNodes {
         dir.resolve("pve/node1.cfg"),
         "\nlvm: san\n\tvgname node1\n\tcontent images\n\tshared 1\n",
         StandardOpenOption.APPEND);
-    source.stop(VM, false, progress);
+    source.driver().stop(VM, false, progress);
     set(Map.of("scsihw", "virtio-scsi-pci", "scsi0", "san:0.004", "ide2", "san:cloudinit"));
     source.cloudInit().update(VM);
     assertThat(active()).as("after writing the cloud-init drive").isEmpty();
 
-    source.start(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     set(Map.of("scsi1", "san:0.004"));
     assertThat(active()).as("%s", log).containsExactlyInAnyOrder(DISK, SEED, "vm-100-disk-1");
     delete("scsi1");
     assertThat(active()).as("after unplugging: %s", log).containsExactlyInAnyOrder(DISK, SEED);
-    source.stop(VM, false, progress);
+    source.driver().stop(VM, false, progress);
     assertThat(active()).as("after a stop").isEmpty();
 
     set(Map.of("net0", "virtio,bridge=absent0"));
-    assertThatThrownBy(() -> source.start(VM, false, progress)).hasMessageContaining("absent0");
+    assertThatThrownBy(() -> source.driver().start(VM, StartOptions.DEFAULT, progress))
+        .hasMessageContaining("absent0");
     assertThat(active()).as("after a refused start").isEmpty();
     delete("net0");
 
-    source.start(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     ProcessHandle qemu =
-        ProcessHandle.of(source.status(VM).run().orElseThrow().pid()).orElseThrow();
+        ProcessHandle.of(source.driver().status(VM).run().orElseThrow().pid()).orElseThrow();
     qemu.destroyForcibly();
     long end = System.nanoTime() + LIMIT.toNanos();
     while (!active().isEmpty() && System.nanoTime() < end) {
@@ -84,6 +88,6 @@ class SharedLvmActivationTest extends TwoNodes {
     }
     assertThat(active()).as("after a crash").isEmpty();
 
-    source.destroy(VM, false, false, () -> {}, progress);
+    source.driver().destroy(VM, false, false, () -> {}, progress);
   }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Reassignment;
@@ -67,14 +68,19 @@ class VolumeGuardTest {
   }
 
   private void delete(String key, boolean force) throws Exception {
-    node.guests.set(
-        VM,
-        new ConfigChange(Map.of(), List.of(key), List.of(), Optional.empty(), false, force),
-        Progress.SILENT);
+    node.guests
+        .changes()
+        .set(
+            VM,
+            new ConfigChange(Map.of(), List.of(key), List.of(), Optional.empty(), false, force),
+            Progress.SILENT);
   }
 
   private void destroy(boolean unreferenced) throws Exception {
-    node.wiring().guestRemoval.destroy(VM, unreferenced, false, () -> {}, Progress.SILENT);
+    node.wiring()
+        .lifecycle
+        .guestRemoval
+        .destroy(VM, unreferenced, false, () -> {}, Progress.SILENT);
   }
 
   private void move() throws Exception {
@@ -148,7 +154,7 @@ class VolumeGuardTest {
     storage("isos", dir.resolve("isos"), "iso");
     stray("isos/images/100/vm-100-disk-1.raw");
     ConfigChange attach = ConfigChange.set(Map.of("scsi1", "isos:100/vm-100-disk-1.raw"));
-    assertThatThrownBy(() -> node.guests.set(VM, attach, Progress.SILENT))
+    assertThatThrownBy(() -> node.guests.changes().set(VM, attach, Progress.SILENT))
         .hasMessageContaining("content lacks 'images'");
   }
 
@@ -166,22 +172,23 @@ class VolumeGuardTest {
       default -> {
         Files.writeString(node.file(VM), "memory: 16\n");
         node.wiring()
+            .runtime
             .allocations
             .write("100.x", new Making(false, VM, VM, List.of(VolumeId.parse(DISK))));
         new OrphanedAllocations(
-                node.wiring().settings,
-                node.wiring().store,
-                node.wiring().storages,
-                node.wiring().locks,
-                node.wiring().processes,
-                node.wiring().allocationLocks,
-                node.wiring().allocations,
-                node.wiring().reassignment,
-                node.wiring().diskMoveFactory,
+                node.wiring().runtime.settings,
+                node.wiring().runtime.store,
+                node.wiring().runtime.storages,
+                node.wiring().runtime.locks,
+                node.wiring().runtime.processes,
+                node.wiring().runtime.allocationLocks,
+                node.wiring().runtime.allocations,
+                node.wiring().volumes.reassignment,
+                node.wiring().volumes.diskMoveFactory,
                 Cluster.ALONE,
                 (vmid, what) -> {})
             .look();
-        assertThat(node.wiring().allocations.all()).isEmpty();
+        assertThat(node.wiring().runtime.allocations.all()).isEmpty();
       }
     }
     assertThat(disk).exists();
@@ -230,7 +237,7 @@ class VolumeGuardTest {
   @Test
   void aRemovalThatWasPendingBeforeTheProtectionOnlyDetaches() throws Exception {
     append(node.file(VM), "protection: 1\n\n[PENDING]\ndelete: !scsi0");
-    node.guests.set(VM, ConfigChange.set(Map.of("name", "kept")), Progress.SILENT);
+    node.guests.changes().set(VM, ConfigChange.set(Map.of("name", "kept")), Progress.SILENT);
     assertThat(node.guests.config(VM).get("unused0")).contains(DISK);
     assertThat(disk).exists();
   }
@@ -248,7 +255,9 @@ class VolumeGuardTest {
   void aNewDiskDoesNotTakeTheNameOfAMissingOne(String missing) throws Exception {
     Files.delete(disk);
     Files.writeString(node.file(VM), "unused0: " + missing + "\n");
-    node.guests.set(VM, ConfigChange.set(Map.of("scsi1", "store:0.001")), Progress.SILENT);
+    node.guests
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("scsi1", "store:0.001")), Progress.SILENT);
     assertThat(node.guests.config(VM).get("scsi1").orElseThrow()).contains("vm-100-disk-1.raw");
     assertThat(disk).doesNotExist();
   }
@@ -264,7 +273,7 @@ class VolumeGuardTest {
   @Test
   void anAttachedDiskIsNotListedAsUnused() {
     VmConfig detached = VmConfig.empty().with("unused0", DISK);
-    GuestEdit edit = node.wiring().guestEdit;
+    GuestEdit edit = node.wiring().configuration.guestEdit;
     VmConfig attached = edit.with(VM, detached, "scsi1", DISK);
     assertThat(edit.with(VM, attached, "scsi1", DISK + ",backup=0").values())
         .containsOnlyKeys("scsi1");
@@ -274,7 +283,7 @@ class VolumeGuardTest {
   void aBaseWithLinkedClonesIsNotResized() throws Exception {
     node.guests.clones().template(VM, Progress.SILENT);
     var unused =
-        node.wiring().storages.link(VolumeId.parse("alias:100/base-100-disk-0.raw"), OTHER);
+        node.wiring().runtime.storages.link(VolumeId.parse("alias:100/base-100-disk-0.raw"), OTHER);
     assertThatThrownBy(
             () ->
                 node.guests
@@ -289,7 +298,7 @@ class VolumeGuardTest {
     Path image = stray("files/template/iso/data.img");
     stray("files/template/iso/cd.iso");
     append(node.file(OTHER), "scsi1: " + image + "\nide2: files:iso/cd.iso,media=cdrom");
-    DirectoryFiles files = node.wiring().storages.files(new StorageId("files"));
+    DirectoryFiles files = node.wiring().runtime.storages.files(new StorageId("files"));
 
     assertThatThrownBy(() -> files.delete(VolumeId.parse("files:iso/data.img")))
         .hasMessageContaining("scsi1 of VM 101");
@@ -305,7 +314,7 @@ class VolumeGuardTest {
     String name = "vzdump-qemu-100-2026_01_01-00_00_00.tar";
     Path archive = stray("store/dump/" + name);
     VolumeId id = VolumeId.parse("store:backup/" + name);
-    DirectoryFiles files = node.wiring().storages.files(id.storage());
+    DirectoryFiles files = node.wiring().runtime.storages.files(id.storage());
 
     assertThatThrownBy(() -> files.delete(id)).hasMessageContaining("lacks 'backup'");
     assertThatThrownBy(() -> files.keep(id, false)).hasMessageContaining("lacks 'backup'");
@@ -330,11 +339,15 @@ class VolumeGuardTest {
             + base);
 
     assertThatThrownBy(
-            () -> node.guests.set(VM, ConfigChange.set(Map.of("scsi1", lun)), Progress.SILENT))
+            () ->
+                node.guests
+                    .changes()
+                    .set(VM, ConfigChange.set(Map.of("scsi1", lun)), Progress.SILENT))
         .hasMessageContaining(why);
     if (!base.isEmpty()) {
       append(node.file(OTHER), "scsi1: " + lun);
-      assertThatThrownBy(() -> node.guests.start(OTHER, false, Progress.SILENT))
+      assertThatThrownBy(
+              () -> node.guests.driver().start(OTHER, StartOptions.DEFAULT, Progress.SILENT))
           .hasMessageContaining(why);
     }
   }

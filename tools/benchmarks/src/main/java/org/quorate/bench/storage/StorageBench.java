@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.vm.Guests;
@@ -96,19 +97,19 @@ public final class StorageBench {
     out.println("Milliseconds, the median of " + rounds + " rounds; disks of " + SIZE_MIB + " MiB");
     out.println("full of data. Aim: at most 1.1 times the bare time and 300 ms.");
     out.printf("%n%-34s %10s %10s %10s%n", "", "Quorate", "bare", "aim");
-    guests.create(VM, Map.of("memory", "16", "virtio0", "one:0.25"), Progress.SILENT);
+    guests.creation().create(VM, Map.of("memory", "16", "virtio0", "one:0.25"), Progress.SILENT);
     Path disk = storages.path(volume());
     fill(disk);
     BareQemu.run("cp", disk.toString(), image.toString());
     boolean reached = allocation();
     reached &= copy();
-    guests.start(VM, false, Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     try (BareQemu bare = BareQemu.start(settings.qemu(), dir.resolve("bare.qmp"), image, RAW)) {
       reached &= moves(bare);
       reached &= snapshot(bare);
       reached &= replication(bare);
     } finally {
-      guests.stop(VM, true, Progress.SILENT);
+      guests.driver().stop(VM, true, Progress.SILENT);
     }
     return reached;
   }
@@ -160,7 +161,7 @@ public final class StorageBench {
             "clone a guest, whole",
             round -> {
               guests.clones().clone(VM, wish, Progress.SILENT);
-              guests.destroy(CLONE, true, false, Progress.SILENT);
+              guests.driver().destroy(CLONE, true, false, Progress.SILENT);
             },
             round -> {
               String from = image.toString();

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.host.HostPrograms;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.qemu.Tap;
@@ -104,8 +105,8 @@ class GuestNetworkTest {
   @AfterEach
   void nothingIsLeft() throws Exception {
     if (guests != null) {
-      for (VmId vmid : guests.runningHere()) {
-        guests.stop(vmid, true, Progress.SILENT);
+      for (VmId vmid : guests.driver().runningHere()) {
+        guests.driver().stop(vmid, true, Progress.SILENT);
       }
       for (String name : List.of("vmbr0", "vmbr0v50", "bond0.50", "bond1.50")) {
         Program.run(List.of("ip", "link", "delete", "dev", name), LIMIT);
@@ -115,26 +116,28 @@ class GuestNetworkTest {
 
   /** net0 is untagged and has a rate limit, net1 is in VLAN 50. */
   private void startGuest() throws Exception {
-    guests.create(
-        VM,
-        Map.of(
-            "memory",
-            "16",
-            "kvm",
-            "0",
-            "freeze",
-            "1",
-            "net0",
-            "virtio,bridge=vmbr0,rate=1",
-            "net1",
-            "virtio,bridge=vmbr0,tag=50"),
-        Progress.SILENT);
-    guests.start(VM, false, Progress.SILENT);
+    guests
+        .creation()
+        .create(
+            VM,
+            Map.of(
+                "memory",
+                "16",
+                "kvm",
+                "0",
+                "freeze",
+                "1",
+                "net0",
+                "virtio,bridge=vmbr0,rate=1",
+                "net1",
+                "virtio,bridge=vmbr0,tag=50"),
+            Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     repair();
   }
 
   private void repair() throws IOException, InterruptedException {
-    guests.cables().repair(task);
+    guests.nics().repair(task);
   }
 
   /** Through the API. */

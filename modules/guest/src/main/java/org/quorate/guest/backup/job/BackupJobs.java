@@ -56,7 +56,7 @@ public final class BackupJobs {
   public LocalDateTime look(LocalDateTime seen, Tasks tasks) {
     LocalDateTime now = now();
     // Without quorum /etc/pve may be gone, and its jobs with it.
-    if (!guests.isQuorate()) {
+    if (!guests.ownership().isPresent()) {
       return seen;
     }
     try {

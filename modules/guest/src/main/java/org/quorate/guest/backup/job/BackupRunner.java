@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.InvalidInput;
@@ -94,7 +95,7 @@ public final class BackupRunner {
 
   /** Those guests that are on this node now. */
   public List<VmId> here(BackupRequest request) throws IOException {
-    List<VmId> all = new ArrayList<>(guests.local());
+    List<VmId> all = new ArrayList<>(guests.driver().local());
     if (!request.guests().isEmpty()) {
       all.retainAll(request.guests());
     } else if (!request.pool().isEmpty()) {
@@ -139,13 +140,13 @@ public final class BackupRunner {
       throws IOException, InterruptedException {
     Progress progress = new VzdumpProgress(log);
     DirectoryFiles files = target(request); // checked before a guest is shut down
-    boolean down = request.stopped() && guests.running(vmid);
+    boolean down = request.stopped() && guests.driver().running(vmid);
     if (down && ha.isSteered(vmid)) {
       log.warn("VM " + vmid + " is kept running by HA: it is saved while it runs");
       down = false;
     }
     if (down) {
-      guests.shutdown(vmid, request.stopWait(), false, false, progress);
+      guests.driver().shutdown(vmid, request.stopWait(), false, false, progress);
     }
     try {
       LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
@@ -166,7 +167,7 @@ public final class BackupRunner {
       }
     } finally {
       if (down) {
-        guests.start(vmid, false, progress);
+        guests.driver().start(vmid, StartOptions.DEFAULT, progress);
       }
     }
   }

@@ -74,11 +74,11 @@ public final class BootRounds {
   }
 
   void awaitQuorum() throws IOException, InterruptedException {
-    if (!guests.isQuorate()) {
+    if (!guests.ownership().isPresent()) {
       for (VmId vmid : queue.waiting().keySet()) {
         queue.put(vmid, "waiting for quorum");
       }
-      guests.awaitQuorum(log::line);
+      guests.ownership().await(log::line);
     }
   }
 
@@ -88,13 +88,13 @@ public final class BootRounds {
     for (VmId vmid : queue.waiting().keySet()) {
       try {
         VmConfig config = guests.config(vmid);
-        if (node.isWanted(vmid, config, GuestSelection.ALL) && !guests.running(vmid)) {
+        if (node.isWanted(vmid, config, GuestSelection.ALL) && !guests.driver().running(vmid)) {
           due.put(vmid, startup(vmid, config));
         } else {
           queue.settle(vmid);
         }
       } catch (IOException | Refused | InvalidInput unreadable) {
-        if (guests.isQuorate()) { // else /etc/pve is restarting
+        if (guests.ownership().isPresent()) { // else /etc/pve is restarting
           log.warn("VM " + vmid + " is left out: " + unreadable.getMessage());
           queue.settle(vmid);
         }
@@ -124,7 +124,7 @@ public final class BootRounds {
         triedNanos.put(vmid, System.nanoTime());
         return start(vmid);
       } catch (IOException | RuntimeException failed) {
-        if (!guests.isQuorate()) {
+        if (!guests.ownership().isPresent()) {
           blocked.put(vmid, List.of());
         } else if (!isBlocked(vmid)) {
           throw failed;
@@ -194,7 +194,7 @@ public final class BootRounds {
     }
     node.requireNoHaObstacle(vmid);
     log.line("VM " + vmid + ": starting");
-    boolean started = guests.startQueued(vmid, new GuestProgress(log, vmid));
+    boolean started = guests.driver().startQueued(vmid, new GuestProgress(log, vmid));
     log.line("VM " + vmid + (started ? ": started" : ": somebody else started or stopped it"));
     return started;
   }

@@ -162,7 +162,7 @@ public final class BootStart {
   }
 
   private void enqueue() throws IOException {
-    for (VmId vmid : guests.guests().local()) {
+    for (VmId vmid : guests.guests().driver().local()) {
       if (isWanted(vmid)) {
         guests.guests().bootQueue().put(vmid, BootRounds.QUEUED);
       }

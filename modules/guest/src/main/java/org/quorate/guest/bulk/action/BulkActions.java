@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.config.Startup;
 import org.quorate.guest.config.VmConfig;
@@ -57,11 +58,11 @@ public final class BulkActions {
 
   /** Refuses a start that would have to wait for quorum. */
   public void requireQuorum() {
-    guests.requireQuorum();
+    guests.ownership().requireQuorumToStart();
   }
 
   boolean isQuorate() {
-    return guests.isQuorate();
+    return guests.ownership().isPresent();
   }
 
   /** Whether all guests were shut down since this daemon began. */
@@ -71,7 +72,7 @@ public final class BulkActions {
 
   /** Whether any guest would be started now. */
   boolean anyToStart() throws IOException {
-    for (VmId vmid : guests.local()) {
+    for (VmId vmid : guests.driver().local()) {
       try {
         if (isWanted(vmid, guests.config(vmid), GuestSelection.ALL)) {
           return true;
@@ -99,13 +100,13 @@ public final class BulkActions {
       throws IOException, InterruptedException {
     starting.add(Thread.currentThread());
     try {
-      guests.awaitQuorum(log::line);
+      guests.ownership().await(log::line);
 
       SortedMap<VmId, Startup> wanted = new TreeMap<>();
       selection.named().stream()
           .filter(vmid -> !isHere(vmid))
           .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
-      for (VmId vmid : guests.local()) {
+      for (VmId vmid : guests.driver().local()) {
         try {
           VmConfig config = guests.config(vmid);
           if (isWanted(vmid, config, selection) && !isRunning(vmid, selection, log)) {
@@ -123,14 +124,14 @@ public final class BulkActions {
 
   private boolean isHere(VmId vmid) {
     try {
-      return guests.local().contains(vmid);
+      return guests.driver().local().contains(vmid);
     } catch (IOException unreadable) {
       return true; // what follows says so
     }
   }
 
   private boolean isRunning(VmId vmid, GuestSelection selection, Progress log) throws IOException {
-    boolean running = guests.running(vmid);
+    boolean running = guests.driver().running(vmid);
     if (running && !selection.everything()) {
       log.line("VM " + vmid + " already running");
     }
@@ -203,12 +204,12 @@ public final class BulkActions {
   /** After a power loss nodes come and go: what was refused for that is tried again. */
   private void startWithQuorum(VmId vmid, Progress log) throws IOException, InterruptedException {
     while (true) {
-      guests.awaitQuorum(log::line);
+      guests.ownership().await(log::line);
       try {
-        guests.start(vmid, false, new GuestProgress(log, vmid));
+        guests.driver().start(vmid, StartOptions.DEFAULT, new GuestProgress(log, vmid));
         return;
       } catch (Refused refused) {
-        if (guests.isQuorate()) {
+        if (guests.ownership().isPresent()) {
           throw refused;
         }
       }
@@ -219,7 +220,7 @@ public final class BulkActions {
   private SortedMap<VmId, Startup> running(GuestSelection selection, Progress log)
       throws IOException {
     SortedMap<VmId, Startup> running = new TreeMap<>();
-    for (VmId vmid : guests.runningHere()) {
+    for (VmId vmid : guests.driver().runningHere()) {
       if (selection.has(vmid) && !(selection.everything() && isLeftToHa(vmid, log))) {
         running.put(vmid, startupOf(vmid, log));
       }
@@ -249,7 +250,7 @@ public final class BulkActions {
       throws IOException, InterruptedException {
     endStarts();
     SortedMap<VmId, Startup> running = new TreeMap<>();
-    for (VmId vmid : guests.runningHere()) {
+    for (VmId vmid : guests.driver().runningHere()) {
       if (selection.has(vmid)) {
         running.put(vmid, startupOf(vmid, log));
       }
@@ -287,7 +288,7 @@ public final class BulkActions {
                   if (ha.controls(service(vmid))) {
                     throw new Refused("HA would start it again: 'ha-manager set' its state first");
                   }
-                  guests.hibernate(vmid, storage, new GuestProgress(log, vmid));
+                  guests.driver().hibernate(vmid, storage, new GuestProgress(log, vmid));
                   log.line("VM " + vmid + ": suspended to disk");
                 }),
         log);

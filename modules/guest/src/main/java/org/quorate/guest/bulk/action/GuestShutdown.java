@@ -18,7 +18,7 @@ record GuestShutdown(Guests guests, VmId vmid, int seconds, boolean force, Progr
     boolean orderly;
     while (true) {
       try {
-        orderly = guests.shutdown(vmid, left, force, true, new GuestProgress(log, vmid));
+        orderly = guests.driver().shutdown(vmid, left, force, true, new GuestProgress(log, vmid));
         break;
       } catch (Refused busy) {
         // Another operation is at work on it. That may end in time, or the guest may move away.
@@ -26,7 +26,7 @@ record GuestShutdown(Guests guests, VmId vmid, int seconds, boolean force, Progr
         if (left.isNegative()) {
           throw busy;
         }
-        if (!guests.running(vmid)) {
+        if (!guests.driver().running(vmid)) {
           log.line("VM " + vmid + " no longer runs on this node");
           return;
         }

@@ -52,7 +52,7 @@ final class NodeEvacuation {
   void run(GuestSelection selection, Optional<NodeName> target, int workers, Progress log)
       throws IOException, InterruptedException {
     SortedMap<VmId, Startup> leaving = new TreeMap<>();
-    for (VmId vmid : guests.local()) {
+    for (VmId vmid : guests.driver().local()) {
       if (selection.has(vmid)) {
         leaving.put(vmid, Startup.UNSAID);
       }
@@ -61,7 +61,7 @@ final class NodeEvacuation {
         .filter(vmid -> !leaving.containsKey(vmid))
         .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
     TurnRunner.run(Turns.toStart(leaving, workers), vmid -> move(vmid, target, log), log);
-    long left = guests.local().stream().filter(selection::has).count();
+    long left = guests.driver().local().stream().filter(selection::has).count();
     log.line(left == 0 ? "no VM is left here" : left + " VMs are still here");
   }
 
@@ -69,7 +69,7 @@ final class NodeEvacuation {
       throws InterruptedException {
     try {
       VmConfig config = guests.config(vmid);
-      boolean running = guests.running(vmid);
+      boolean running = guests.driver().running(vmid);
       NodeName to = target.isPresent() ? target.get() : choose(vmid, config, running);
       ServiceId sid = BulkActions.service(vmid);
       if (ha.controls(sid)) {
@@ -85,9 +85,9 @@ final class NodeEvacuation {
               : usual;
       if (running) {
         conditions.check(vmid, to, false, terms);
-        guests.migrations().migrate(vmid, to, terms, false, new GuestProgress(log, vmid));
+        guests.liveMigration().migrate(vmid, to, terms, false, new GuestProgress(log, vmid));
       } else {
-        guests.move(vmid, to, terms, false, new GuestProgress(log, vmid));
+        guests.driver().migrateOffline(vmid, to, terms, false, new GuestProgress(log, vmid));
       }
       return true;
     } catch (IOException | RuntimeException stays) {

@@ -1,6 +1,7 @@
 package org.quorate.guest.migration.offline;
 
 import java.io.IOException;
+import java.util.Optional;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
@@ -17,7 +18,6 @@ import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.replication.source.ReplicatedDisks;
 import org.quorate.guest.runtime.QemuProcesses;
-import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -26,6 +26,9 @@ import org.quorate.storage.node.Storages;
 
 /** Gives stopped guests to other nodes. */
 public final class OfflineMigration {
+
+  private static final MigrationOptions WITHOUT_COPIES =
+      new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
 
   private final ConfigStore store;
   private final Storages storages;
@@ -71,8 +74,26 @@ public final class OfflineMigration {
     this.cluster = cluster;
   }
 
-  /** As {@link Guests#move}; disks are copied when the terms say so. */
-  public void run(
+  /** Migrates a VM whose disks the target can already reach, or has a replica of. */
+  public void handOver(VmId vmid, NodeName target, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    run(vmid, target, WITHOUT_COPIES, ignoreLock, false, progress);
+  }
+
+  /** As {@link #handOver}; refuses if the VM would get other volumes than it has here. */
+  public void handOverForHa(VmId vmid, NodeName target, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    run(vmid, target, WITHOUT_COPIES, ignoreLock, true, progress);
+  }
+
+  /** As {@link #handOver}; local disks are copied to the target and then freed here. */
+  public void migrate(
+      VmId vmid, NodeName target, MigrationOptions options, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    run(vmid, target, options.withLocalDisks(options.storages()), ignoreLock, false, progress);
+  }
+
+  private void run(
       VmId vmid,
       NodeName target,
       MigrationOptions terms,

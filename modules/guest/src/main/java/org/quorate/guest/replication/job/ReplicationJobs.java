@@ -105,14 +105,14 @@ public final class ReplicationJobs {
   }
 
   private void cleanUp() throws IOException, InterruptedException {
-    if (cleanupDue.getAndSet(false) && guests.isQuorate()) {
+    if (cleanupDue.getAndSet(false) && guests.ownership().isPresent()) {
       guests.replication().cleanUp();
     }
   }
 
   private void startDue(Job cleanup) throws IOException {
     // Without quorum /etc/pve may be gone, and its jobs with it.
-    if (!guests.isQuorate()) {
+    if (!guests.ownership().isPresent()) {
       return;
     }
     maintain();
@@ -142,7 +142,7 @@ public final class ReplicationJobs {
       ids.add(job.id());
       var stored = follow(job);
     }
-    if (guests.isQuorate()) { // else the jobs may only seem to be gone
+    if (guests.ownership().isPresent()) { // else the jobs may only seem to be gone
       states.retain(ids);
       publish();
     }
@@ -150,7 +150,7 @@ public final class ReplicationJobs {
 
   /** The jobs of this node's guests, as they stand in the file. */
   public List<Section> here() throws IOException {
-    Set<VmId> local = guests.local();
+    Set<VmId> local = guests.driver().local();
     List<Section> jobs = new ArrayList<>();
     for (Section job : file.read().sections()) {
       if (job.type().equals(ReplicationJob.TYPE) && isOf(local, job)) {

@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.TargetStorages;
@@ -20,12 +21,12 @@ import org.quorate.model.Progress;
 /** A guest that runs without its CD image migrates; one that uses its image does not lose it. */
 class EjectedCdMigrationTest extends TwoNodes {
   private void restartWith(String image) throws Exception {
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     Files.writeString(
         dir.resolve("pve/nodes/node1/qemu-server/100.conf"),
         "ide2: " + image + ",media=cdrom\n",
         StandardOpenOption.APPEND);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   @ParameterizedTest
@@ -34,11 +35,11 @@ class EjectedCdMigrationTest extends TwoNodes {
     restartWith(storage + ":iso/gone.iso");
     assertThat(source.migrationConditions().reasons(VM, source.config(VM), NODE2, true)).isEmpty();
     source.migrationConditions().check(VM, NODE2, false);
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(state(destination)).isEqualTo("running");
-    destination.stop(VM, false, Progress.SILENT);
+    destination.driver().stop(VM, false, Progress.SILENT);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
-    destination.handOver(VM, NODE1, false, progress);
+    destination.offlineMigration().handOver(VM, NODE1, false, progress);
     assertThat(source.config(VM).get("ide2").orElseThrow()).contains("gone.iso");
   }
 
@@ -50,8 +51,8 @@ class EjectedCdMigrationTest extends TwoNodes {
     assertThat(elsewhere.obstacles(VM, source.config(VM), NODE2)).isEmpty();
     Path images = Files.createDirectories(dir.resolve("own-node1/template/iso"));
     Files.write(images.resolve("a.iso"), new byte[4096]);
-    source.stop(VM, false, Progress.SILENT);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     assertThat(elsewhere.obstacles(VM, source.config(VM), NODE2)).containsOnlyKeys("ide2");
   }
 
@@ -73,7 +74,7 @@ class EjectedCdMigrationTest extends TwoNodes {
     Files.write(iso, new byte[4096]);
     restartWith("store:iso/a.iso");
     Files.delete(iso); // after the source has checked the target
-    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
         .hasMessageContaining("a.iso");
     assertThat(state(source)).isEqualTo("running");
   }

@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.process.PidFile;
 import org.quorate.guest.vm.Guests;
@@ -36,15 +37,17 @@ abstract class ExportedTpm extends TwoNodes {
 
   /** Leaves the guest stopped on the second node. */
   void keepsItsStateThroughRestartsAndAMigration(String volume) throws Exception {
-    source.stop(VM, false, progress);
-    source.set(VM, ConfigChange.set(Map.of("tpmstate0", volume + ",version=v2.0")), progress);
-    source.start(VM, false, progress);
+    source.driver().stop(VM, false, progress);
+    source
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("tpmstate0", volume + ",version=v2.0")), progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     write(source, "(first) ");
-    source.stop(VM, false, progress);
-    source.start(VM, false, progress);
+    source.driver().stop(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     assertThat(read(source)).isEqualTo("(first) ");
 
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
     assertThat(read(destination)).isEqualTo("(first) ");
     write(destination, "(second)");
@@ -53,10 +56,10 @@ abstract class ExportedTpm extends TwoNodes {
     ProcessHandle export =
         PidFile.process(dir.resolve("run2/qemu-server/100.tpmstate.pid")).orElseThrow();
     export.destroyForcibly();
-    destination.stop(VM, false, progress);
-    destination.start(VM, false, progress);
+    destination.driver().stop(VM, false, progress);
+    destination.driver().start(VM, StartOptions.DEFAULT, progress);
     assertThat(read(destination)).isEqualTo("(second)");
-    destination.stop(VM, false, progress);
+    destination.driver().stop(VM, false, progress);
     assertThat(Files.readString(Path.of("/proc/self/mounts"))).doesNotContain(dir.toString());
   }
 }

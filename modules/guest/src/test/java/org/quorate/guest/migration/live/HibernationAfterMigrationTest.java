@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.testing.Suite;
 
@@ -15,11 +16,11 @@ class HibernationAfterMigrationTest extends TwoNodes {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGuestThatWasMigratedHibernatesAndResumes(boolean compressed) throws Exception {
-    source.migrations().migrate(VM, NODE2, TERMS.sending(compressed, true), false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS.sending(compressed, true), false, progress);
 
-    destination.hibernate(VM, Optional.empty(), progress);
-    assertThat(destination.isAsleep(VM)).isTrue();
-    destination.start(VM, false, progress);
+    destination.driver().hibernate(VM, Optional.empty(), progress);
+    assertThat(destination.driver().isHibernated(VM)).isTrue();
+    destination.driver().start(VM, StartOptions.DEFAULT, progress);
 
     assertThat(state(destination)).isEqualTo("running");
   }

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.migration.Incoming;
@@ -46,49 +47,51 @@ class LiveMigrationTest extends TwoNodes {
     for (MigrationOptions terms :
         List.of(
             TERMS, TERMS.encrypted(false), TERMS.sending(true, false), TERMS.encrypted(false))) {
-      source.migrations().migrate(VM, NODE2, terms, false, progress);
+      source.liveMigration().migrate(VM, NODE2, terms, false, progress);
       assertThat(state(destination)).isEqualTo("running");
-      assertThat(source.running(VM)).isFalse();
+      assertThat(source.driver().running(VM)).isFalse();
       await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
       way.set(new Direct(source));
-      destination.migrations().migrate(VM, NODE1, terms, false, progress);
+      destination.liveMigration().migrate(VM, NODE1, terms, false, progress);
       assertThat(state(source)).isEqualTo("running");
       await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
       way.set(new Direct(destination));
     }
     log.forEach(System.out::println);
-    assertThat(source.migrations().forecast(VM).memoryBytes()).isGreaterThan(0);
+    assertThat(source.liveMigration().forecast(VM).memoryBytes()).isGreaterThan(0);
     assertThat(log).anyMatch(line -> line.startsWith("migration finished successfully"));
   }
 
   @Test
   void whatCameWhileItRanMovesToo() throws Exception {
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     Map<String, String> room =
         Map.of("cores", "2", "vcpus", "1", "hotplug", "disk,network,cpu,memory");
-    source.set(VM, ConfigChange.set(room), Progress.SILENT);
-    source.start(VM, false, Progress.SILENT);
-    source.set(
-        VM,
-        ConfigChange.set(
-            Map.of(
-                "net2",
-                "virtio",
-                "scsi1",
-                "store:0.01",
-                "virtio4",
-                "store:0.01",
-                "vcpus",
-                "2",
-                "memory",
-                "144")),
-        progress);
+    source.changes().set(VM, ConfigChange.set(room), Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    source
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(
+                Map.of(
+                    "net2",
+                    "virtio",
+                    "scsi1",
+                    "store:0.01",
+                    "virtio4",
+                    "store:0.01",
+                    "vcpus",
+                    "2",
+                    "memory",
+                    "144")),
+            progress);
     assertThat(source.config(VM).pending().isEmpty()).as("%s", log).isTrue();
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(state(destination)).isEqualTo("running");
     way.set(new Direct(source));
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
-    destination.migrations().migrate(VM, NODE1, TERMS, false, progress);
+    destination.liveMigration().migrate(VM, NODE1, TERMS, false, progress);
     assertThat(state(source)).isEqualTo("running");
   }
 
@@ -97,8 +100,8 @@ class LiveMigrationTest extends TwoNodes {
     Files.createDirectories(dir.resolve("pve/mapping"));
     Path names = dir.resolve("pve/mapping/dir.cfg");
     Files.writeString(names, "data\n\tmap node=node1,path=/srv\n");
-    source.stop(VM, false, Progress.SILENT);
-    source.set(VM, ConfigChange.set(Map.of("virtiofs0", "data")), Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source.changes().set(VM, ConfigChange.set(Map.of("virtiofs0", "data")), Progress.SILENT);
     assertThat(source.migrationConditions().reasons(VM, source.config(VM), NODE2, false))
         .containsExactly(
             "virtiofs0: mapping 'data' has nothing for node 'node2': add a map for it");
@@ -114,12 +117,12 @@ class LiveMigrationTest extends TwoNodes {
     Path system = TestedQemu.SYSTEMS;
     assumeTrue(version(TestedQemu.BINARY) != version(system), "only one QEMU is tested");
     boolean newer = version(TestedQemu.BINARY) > version(system);
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     source = node(NODE1, "run1", newer ? system : TestedQemu.BINARY);
     destination = node(NODE2, "run2", newer ? TestedQemu.BINARY : system);
     way.set(new Direct(destination));
-    source.start(VM, false, Progress.SILENT);
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(state(destination)).isEqualTo("running");
     writes("run2");
   }
@@ -134,13 +137,13 @@ class LiveMigrationTest extends TwoNodes {
   }
 
   private void stays(String why) throws Exception {
-    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("migration aborted, VM 100 stays on this node: ")
         .hasMessageContaining(why);
     assertThat(state(source)).isEqualTo("running");
     assertThat(source.config(VM).get("lock")).isEmpty();
-    assertThat(destination.running(VM)).isFalse();
+    assertThat(destination.driver().running(VM)).isFalse();
     assertThat(dir.resolve("run2/qemu-server")).isEmptyDirectory();
   }
 
@@ -198,7 +201,7 @@ class LiveMigrationTest extends TwoNodes {
               await().atMost(LIMIT).until(() -> !there.isAlive());
             }));
     stays("could not let the VM run");
-    assertThat(source.everywhere().get(VM)).isEqualTo(NODE1);
+    assertThat(source.configs().everywhere().get(VM)).isEqualTo(NODE1);
   }
 
   /** The way to a target whose QEMU has everything and cannot say so. */
@@ -303,14 +306,14 @@ class LiveMigrationTest extends TwoNodes {
     Hardware hardware = Hardware.of(List.of(line.split("\0")));
     Migration migration = new Migration(VM, MigrationId.of(1), NODE1);
     StreamAddress first =
-        destination.migrations().prepare(migration, hardware, StreamOptions.USUAL);
+        destination.liveMigration().prepare(migration, hardware, StreamOptions.USUAL);
     Guests third = node(NODE2, "run3");
-    StreamAddress second = third.migrations().prepare(migration, hardware, StreamOptions.USUAL);
+    StreamAddress second = third.liveMigration().prepare(migration, hardware, StreamOptions.USUAL);
     assertThat(second.port())
         .isGreaterThan(first.port())
         .isLessThanOrEqualTo(StreamAddress.LAST_PORT);
-    assertThat(third.migrations().drop(VM, migration.id())).isTrue();
-    assertThat(destination.migrations().drop(VM, migration.id())).isTrue();
+    assertThat(third.liveMigration().drop(VM, migration.id())).isTrue();
+    assertThat(destination.liveMigration().drop(VM, migration.id())).isTrue();
   }
 
   @Test
@@ -321,14 +324,14 @@ class LiveMigrationTest extends TwoNodes {
     Hardware hardware = Hardware.of(List.of(line.split("\0")));
     StreamAddress streamAddress =
         destination
-            .migrations()
+            .liveMigration()
             .prepare(new Migration(VM, MigrationId.of(1), NODE1), hardware, StreamOptions.USUAL);
     assertThat(streamAddress.port()).isBetween(StreamAddress.FIRST_PORT, StreamAddress.LAST_PORT);
-    assertThat(destination.running(VM)).as("it waits").isFalse();
+    assertThat(destination.driver().running(VM)).as("it waits").isFalse();
     ProcessHandle waiting = qemu("run2");
-    source.stop(VM, true, Progress.SILENT);
+    source.driver().stop(VM, true, Progress.SILENT);
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
-    destination.start(VM, true, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT);
     assertThat(state(destination)).isEqualTo("running");
     assertThat(qemu("run2").pid()).isNotEqualTo(waiting.pid());
   }
@@ -336,19 +339,19 @@ class LiveMigrationTest extends TwoNodes {
   @Test
   void aSourceIsNotToldThatNothingIsLeftWhileAQemuLives() throws Exception {
     MigrationId unknown = MigrationId.of(7);
-    assertThat(destination.migrations().drop(VM, unknown)).as("none is here").isTrue();
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    assertThat(destination.liveMigration().drop(VM, unknown)).as("none is here").isTrue();
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
-    assertThat(destination.migrations().drop(VM, unknown)).as("it is its guest").isFalse();
+    assertThat(destination.liveMigration().drop(VM, unknown)).as("it is its guest").isFalse();
     Path file = dir.resolve("pve/nodes/node2/qemu-server/100.conf");
     Files.move(file, dir.resolve("pve/nodes/node1/qemu-server/100.conf"));
     quorate = false;
-    assertThatThrownBy(() -> destination.migrations().drop(VM, unknown))
+    assertThatThrownBy(() -> destination.liveMigration().drop(VM, unknown))
         .isInstanceOf(IOException.class);
-    assertThat(destination.running(VM)).as("what is not seen may be this node's").isTrue();
+    assertThat(destination.driver().running(VM)).as("what is not seen may be this node's").isTrue();
     quorate = true;
-    assertThat(destination.migrations().drop(VM, unknown)).isTrue();
-    assertThat(destination.running(VM)).isFalse();
+    assertThat(destination.liveMigration().drop(VM, unknown)).isTrue();
+    assertThat(destination.driver().running(VM)).isFalse();
   }
 
   @Test
@@ -373,20 +376,20 @@ class LiveMigrationTest extends TwoNodes {
   @Test
   void aTargetThatHeardOfNothingRemembersAndStartsTheGuestAtOnce() throws Exception {
     Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
-    source.stop(VM, true, Progress.SILENT);
+    source.driver().stop(VM, true, Progress.SILENT);
     Path mark = dir.resolve("run2/qemu-server/100.incoming");
     Files.createDirectories(mark.getParent());
     Files.writeString(mark, "node1 0000000000000001 WAITING\n");
     Files.writeString(config, Files.readString(config) + "lock: migrate\n");
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
-    assertThat(destination.migrations().resume(VM, MigrationId.of(1), true))
+    assertThat(destination.liveMigration().resume(VM, MigrationId.of(1), true))
         .as("it never ran here")
         .isEqualTo(Target.Resumption.RETURNED);
     assertThat(config).exists();
     Files.writeString(mark, "node1 0000000000000001 WAITING\n");
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
-    destination.start(VM, true, Progress.SILENT);
-    assertThat(destination.running(VM)).isTrue();
+    destination.driver().start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT);
+    assertThat(destination.driver().running(VM)).isTrue();
     assertThat(mark).doesNotExist();
   }
 
@@ -397,15 +400,15 @@ class LiveMigrationTest extends TwoNodes {
     String line = Files.readString(Path.of("/proc/" + qemu("run1").pid() + "/cmdline"));
     Hardware hardware = Hardware.of(List.of(line.split("\0")));
     Migration migration = new Migration(VM, MigrationId.of(1), NODE1);
-    var unused = destination.migrations().prepare(migration, hardware, StreamOptions.USUAL);
+    var unused = destination.liveMigration().prepare(migration, hardware, StreamOptions.USUAL);
     ProcessHandle waiting = qemu("run2");
     destination.adopt((vmid, what) -> {});
     await().atMost(Incoming.SILENCE_MAX.plus(LIMIT)).until(() -> !waiting.isAlive());
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
-    assertThat(destination.migrations().resume(VM, migration.id(), true))
+    assertThat(destination.liveMigration().resume(VM, migration.id(), true))
         .isEqualTo(Target.Resumption.RETURNED);
     assertThat(config).exists();
-    assertThat(destination.migrations().drop(VM, migration.id())).isTrue();
+    assertThat(destination.liveMigration().drop(VM, migration.id())).isTrue();
     assertThat(dir.resolve("run2/qemu-server")).isEmptyDirectory();
   }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.migration.Migration;
@@ -33,13 +34,15 @@ import org.quorate.testing.Suite;
 class LocalDisksTest extends TwoNodes {
   /** Adds disks that only the guest's node has, and starts it again. */
   private void withOwnDisks() throws Exception {
-    source.stop(VM, false, Progress.SILENT);
-    source.set(
-        VM,
-        ConfigChange.set(
-            Map.of("scsi0", "own:0.01,format=qcow2", "virtio1", "own:0.01,iothread=1")),
-        Progress.SILENT);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(
+                Map.of("scsi0", "own:0.01,format=qcow2", "virtio1", "own:0.01,iothread=1")),
+            Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   private static void write(Guests node, String pattern) throws Exception {
@@ -78,9 +81,9 @@ class LocalDisksTest extends TwoNodes {
   void disksThatOnlyTheSourceHasMoveWithTheGuest() throws Exception {
     withOwnDisks();
     write(source, "-P 5 1M 1M");
-    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
         .hasMessageContaining("on a local storage");
-    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
     assertThat(state(destination)).isEqualTo("running");
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
     assertThat(dir.resolve("own-node1/images")).isEmptyDirectory();
@@ -88,7 +91,7 @@ class LocalDisksTest extends TwoNodes {
     read(NODE2, "-P 5 1M 1M");
     read(NODE2, "-P 6 3M 1M");
     way.set(new Direct(source));
-    destination.migrations().migrate(VM, NODE1, TERMS.withLocalDisks(), false, progress);
+    destination.liveMigration().migrate(VM, NODE1, TERMS.withLocalDisks(), false, progress);
     await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
     read(NODE1, "-P 6 3M 1M");
     assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();
@@ -119,32 +122,32 @@ class LocalDisksTest extends TwoNodes {
     write(source, "-P 5 1M 1M");
     // The storages change their names on the way, and one disk that both nodes see goes along.
     TargetStorages there = TargetStorages.parse("own:other,store:own");
-    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(there), false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(there), false, progress);
     assertThat(disk(destination, "scsi0")).isEqualTo("other:100/vm-100-disk-0.qcow2");
     assertThat(disk(destination, "virtio1")).isEqualTo("other:100/vm-100-disk-1.raw");
     // Not 0 or 1: the configuration still said those of disks that only the source had.
     assertThat(disk(destination, "virtio0")).isEqualTo("own:100/vm-100-disk-2.raw");
     nothingIsLeft("own-node1", "store");
     write(destination, "-P 6 3M 1M");
-    destination.stop(VM, false, Progress.SILENT);
+    destination.driver().stop(VM, false, Progress.SILENT);
 
     way.set(new Direct(source));
     TargetStorages back = TargetStorages.parse("other:own,own:store");
-    destination.move(VM, NODE1, TERMS.withLocalDisks(back), false, progress);
+    destination.driver().migrateOffline(VM, NODE1, TERMS.withLocalDisks(back), false, progress);
     assertThat(source.config(VM).get("lock")).isEmpty();
     assertThat(disk(source, "scsi0")).isEqualTo("own:100/vm-100-disk-0.qcow2");
     assertThat(disk(source, "virtio0")).isEqualTo("store:100/vm-100-disk-0.raw");
     read(NODE1, "-P 5 1M 1M");
     read(NODE1, "-P 6 3M 1M");
     nothingIsLeft("own-node2", "other-node2");
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     assertThat(state(source)).isEqualTo("running");
   }
 
   @Test
   void aStoppedGuestStaysWithItsDisksWhenTheyCannotBeCopied() throws Exception {
     withOwnDisks();
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     String before = source.config(VM).text();
     way.set(
         new Disturbed(new Direct(destination), () -> {}, () -> {}) {
@@ -155,20 +158,22 @@ class LocalDisksTest extends TwoNodes {
           }
         });
     MigrationOptions other = TERMS.withLocalDisks(TargetStorages.parse("other"));
-    assertThatThrownBy(() -> source.move(VM, NODE2, other, false, progress))
+    assertThatThrownBy(() -> source.driver().migrateOffline(VM, NODE2, other, false, progress))
         .isInstanceOf(IOException.class);
     assertThat(source.config(VM).text()).isEqualTo(before);
     nothingIsLeft("own-node2", "other-node2");
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   @Test
   void aLinkedCloneLeavesItsTemplateBehind() throws Exception {
     VmId template = new VmId(101);
-    source.stop(VM, false, Progress.SILENT);
-    source.destroy(VM, true, false, Progress.SILENT);
-    source.create(
-        template, Map.of("memory", "16", "scsi0", "own:0.01,format=qcow2"), Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source.driver().destroy(VM, true, false, Progress.SILENT);
+    source
+        .creation()
+        .create(
+            template, Map.of("memory", "16", "scsi0", "own:0.01,format=qcow2"), Progress.SILENT);
     Path disk = dir.resolve("own-node1/images/101/vm-101-disk-0.qcow2");
     List<String> written = List.of("qemu-io", "-c", "write -P 5 1M 1M", disk.toString());
     assertThat(Program.run(written, LIMIT).output()).contains("ops");
@@ -178,13 +183,13 @@ class LocalDisksTest extends TwoNodes {
         new Clones.Wish(VM, same, same, same, Optional.empty(), Optional.empty(), false);
     source.clones().clone(template, linked, Progress.SILENT);
     assertThat(source.config(VM).get("scsi0").orElseThrow()).startsWith("own:101/base-101-disk-0");
-    source.start(VM, false, Progress.SILENT);
-    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
     assertThat(destination.config(VM).get("scsi0").orElseThrow())
         .startsWith("own:100/vm-100-disk-0.qcow2,");
     read(NODE2, "-P 5 1M 1M", "vm-100-disk-0.qcow2");
-    source.destroy(template, true, false, Progress.SILENT);
+    source.driver().destroy(template, true, false, Progress.SILENT);
     assertThat(dir.resolve("own-node1/images")).isEmptyDirectory();
   }
 
@@ -194,7 +199,8 @@ class LocalDisksTest extends TwoNodes {
     write(source, "-P 5 1M 1M");
     way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
     assertThatThrownBy(
-            () -> source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+            () ->
+                source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
         .hasMessageContaining("no quorum");
     quorate = true;
     assertThat(state(source)).isEqualTo("running");
@@ -206,13 +212,14 @@ class LocalDisksTest extends TwoNodes {
     Files.createDirectories(dir.resolve("own-node2/images/100"));
     Files.createFile(dir.resolve("own-node2/images/100/vm-100-disk-0.qcow2"));
     assertThatThrownBy(
-            () -> source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+            () ->
+                source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
         .hasMessageContaining("not a qcow2 file");
   }
 
   @Test
   void aTargetThatFallsSilentWhileQemuConnectsDoesNotKeepTheGuestStandingStill() throws Exception {
-    source.set(VM, ConfigChange.set(Map.of("virtio3", "own:0.01")), Progress.SILENT);
+    source.changes().set(VM, ConfigChange.set(Map.of("virtio3", "own:0.01")), Progress.SILENT);
     try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       way.set(
           new Disturbed(way.get(), () -> {}, () -> {}) {
@@ -228,7 +235,10 @@ class LocalDisksTest extends TwoNodes {
           });
 
       assertThatThrownBy(
-              () -> source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+              () ->
+                  source
+                      .liveMigration()
+                      .migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
           .hasMessageContaining("the disks could not be copied");
 
       assertThat(state(source)).isEqualTo("running");

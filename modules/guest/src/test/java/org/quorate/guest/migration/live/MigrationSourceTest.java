@@ -90,7 +90,7 @@ class MigrationSourceTest {
             new Silent(),
             Quorum.of(Cluster.ALONE::quorate));
     MigrationSource source =
-        wiring.migrationSourceFactory.create(
+        wiring.migration.migrationSourceFactory.create(
             new Migration(VM, MigrationId.of(1), NODE1),
             Optional.empty(),
             NODE2,

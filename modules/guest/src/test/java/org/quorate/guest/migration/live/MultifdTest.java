@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.migration.Migration;
@@ -39,12 +40,12 @@ class MultifdTest extends TwoNodes {
 
   /** Moves the guest to the other node; returns whether multifd was chosen automatically. */
   private boolean move(MigrationOptions terms) throws Exception {
-    boolean back = destination.running(VM);
+    boolean back = destination.driver().running(VM);
     Guests to = back ? source : destination;
     way.set(new Direct(to));
     log.clear();
     (back ? destination : source)
-        .migrations()
+        .liveMigration()
         .migrate(VM, back ? NODE1 : NODE2, terms, false, progress);
     await().atMost(LIMIT).until(() -> to.config(VM).get("lock").isEmpty());
     assertThat(state(to)).isEqualTo("running");
@@ -64,11 +65,11 @@ class MultifdTest extends TwoNodes {
   @Test
   @Tag(Suite.OTHER_QEMU)
   void betweenDebian12And13OneConnectionIsUsed() throws Exception {
-    source.stop(VM, false, progress);
-    source.set(VM, ConfigChange.set(Map.of("machine", "pc-i440fx-7.2")), progress);
+    source.driver().stop(VM, false, progress);
+    source.changes().set(VM, ConfigChange.set(Map.of("machine", "pc-i440fx-7.2")), progress);
     source = node(NODE1, "run1", isReliable() ? TestedQemu.SYSTEMS : TestedQemu.BINARY);
     destination = node(NODE2, "run2", isReliable() ? TestedQemu.BINARY : TestedQemu.SYSTEMS);
-    source.start(VM, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     assertThat(move(TERMS)).isFalse();
   }
 
@@ -77,10 +78,10 @@ class MultifdTest extends TwoNodes {
     byte[] noise = new byte[48 << 20]; // more than the sockets buffer
     new Random(1).nextBytes(noise);
     Path file = Files.write(dir.resolve("noise"), noise);
-    source.stop(VM, false, progress);
+    source.driver().stop(VM, false, progress);
     String load = "-device loader,addr=0x1000000,force-raw=on,file=" + file;
-    source.set(VM, ConfigChange.set(Map.of("memory", "96", "args", load)), progress);
-    source.start(VM, false, progress);
+    source.changes().set(VM, ConfigChange.set(Map.of("memory", "96", "args", load)), progress);
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
     MigrationOptions slow =
         new MigrationOptions(4 << 20, 100, Optional.empty()).sending(!isReliable(), true);
     // Ending the target's QEMU closes the connections too, which a silent node would not do.
@@ -96,7 +97,7 @@ class MultifdTest extends TwoNodes {
     FutureTask<Boolean> migration =
         new FutureTask<>(
             () -> {
-              source.migrations().migrate(VM, NODE2, slow, false, progress);
+              source.liveMigration().migrate(VM, NODE2, slow, false, progress);
               return true;
             });
     Thread task = Thread.ofPlatform().start(migration);

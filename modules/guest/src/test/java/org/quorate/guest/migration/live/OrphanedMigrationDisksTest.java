@@ -99,26 +99,26 @@ class OrphanedMigrationDisksTest {
             new Storages(dir.resolve("storage.cfg"), HERE),
             Cluster.ALONE,
             Quorum.of(Cluster.ALONE::quorate));
-    disks = wiring.incomingDisks;
+    disks = wiring.migration.incomingDisks;
     remains =
         new OrphanedMigrationDisks(
-            wiring.settings,
-            wiring.store,
-            wiring.storages,
-            wiring.locks,
-            wiring.processes,
-            wiring.movedDisks,
-            wiring.marks,
-            wiring.sourceDiskCleanup,
+            wiring.runtime.settings,
+            wiring.runtime.store,
+            wiring.runtime.storages,
+            wiring.runtime.locks,
+            wiring.runtime.processes,
+            wiring.runtime.movedDisks,
+            wiring.runtime.marks,
+            wiring.migration.sourceDiskCleanup,
             quorate,
             disks,
             new IncomingQemu(
-                wiring.store,
-                wiring.replicas,
-                wiring.locker,
-                wiring.processes,
-                wiring.cleanup,
-                wiring.marks,
+                wiring.runtime.store,
+                wiring.runtime.replicas,
+                wiring.runtime.locker,
+                wiring.runtime.processes,
+                wiring.runtime.cleanup,
+                wiring.runtime.marks,
                 disks,
                 (vm, runs) -> {}));
     write(THERE, LOCKED);
@@ -147,7 +147,7 @@ class OrphanedMigrationDisksTest {
     write(THERE, CONFIG);
     remains.look();
     assertThat(files()).isEmpty();
-    assertThat(wiring.movedDisks.all(Side.ARRIVING)).isEmpty();
+    assertThat(wiring.runtime.movedDisks.all(Side.ARRIVING)).isEmpty();
   }
 
   @Test
@@ -176,9 +176,9 @@ class OrphanedMigrationDisksTest {
     VmConfig before =
         VmConfig.parse("scsi0: own:100/vm-100-disk-0.raw\nlock: migrate\n".getBytes(UTF_8));
     var made =
-        wiring.storages.create(
+        wiring.runtime.storages.create(
             new StorageId("own"), VM, "vm-100-disk-0", DiskFormat.RAW, new DiskSize(1 << 20));
-    wiring.sourceDiskCleanup.note(MIGRATION, THERE, before, Set.of("scsi0"));
+    wiring.migration.sourceDiskCleanup.note(MIGRATION, THERE, before, Set.of("scsi0"));
     write(THERE, LOCKED);
     remains.look();
     assertThat(files()).as("the guest is not settled there").hasSize(1);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.BootSector;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.blocks.Blocks;
 import org.quorate.guest.migration.Migration;
@@ -39,9 +40,9 @@ class PostCopyTest extends TwoNodes {
 
   @BeforeEach
   void aGuestThatNeverRests() throws Exception {
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     BootSector.write(dir.resolve("store/images/100/vm-100-disk-0.raw"), FILLING);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     fills(source);
   }
 
@@ -54,15 +55,15 @@ class PostCopyTest extends TwoNodes {
 
   @Test
   void itRunsOnThereAndLeavesAsUsual() throws Exception {
-    source.migrations().migrate(VM, NODE2, SLOW, false, progress);
+    source.liveMigration().migrate(VM, NODE2, SLOW, false, progress);
 
     assertThat(log).anyMatch(line -> line.startsWith("post-copy: "));
-    assertThat(source.running(VM)).isFalse();
+    assertThat(source.driver().running(VM)).isFalse();
     fills(destination);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
 
     way.set(new Direct(source));
-    destination.migrations().migrate(VM, NODE1, TERMS.sending(true, true), false, progress);
+    destination.liveMigration().migrate(VM, NODE1, TERMS.sending(true, true), false, progress);
     fills(source);
   }
 
@@ -70,12 +71,12 @@ class PostCopyTest extends TwoNodes {
   void withoutQuorumItGoesOnWhereItWas() throws Exception {
     way.set(new Disturbed(way.get(), () -> quorate = false, () -> {}));
 
-    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, SLOW, false, progress))
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, SLOW, false, progress))
         .hasMessageContaining("no quorum");
 
     quorate = true;
     assertThat(log).anyMatch(line -> line.startsWith("post-copy: "));
-    assertThat(destination.running(VM)).isFalse();
+    assertThat(destination.driver().running(VM)).isFalse();
     fills(source);
   }
 
@@ -86,7 +87,7 @@ class PostCopyTest extends TwoNodes {
         new Disturbed(way.get(), () -> {}, () -> {}) {
           @Override
           public Resumption resume(Migration migration) throws IOException {
-            await().atMost(LIMIT).until(() -> NODE2.equals(source.everywhere().get(VM)));
+            await().atMost(LIMIT).until(() -> NODE2.equals(source.configs().everywhere().get(VM)));
             Uninterruptible.run(() -> leaving.execute("migrate-pause", Map.of()));
             return super.resume(migration);
           }
@@ -110,13 +111,15 @@ class PostCopyTest extends TwoNodes {
           }
         };
 
-    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, SLOW, false, creeping))
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, SLOW, false, creeping))
         .isInstanceOf(IOException.class);
 
     assertThat(log).anyMatch(line -> line.contains("the VM's memory is lost: start it again"));
-    await().atMost(LIMIT).until(() -> !source.running(VM) && !destination.running(VM));
-    Guests owner = NODE1.equals(source.everywhere().get(VM)) ? source : destination;
+    await()
+        .atMost(LIMIT)
+        .until(() -> !source.driver().running(VM) && !destination.driver().running(VM));
+    Guests owner = NODE1.equals(source.configs().everywhere().get(VM)) ? source : destination;
     await().atMost(LIMIT).until(() -> owner.config(VM).get("lock").isEmpty());
-    owner.start(VM, false, Progress.SILENT);
+    owner.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 }

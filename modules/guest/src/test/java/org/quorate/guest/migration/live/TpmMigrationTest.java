@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
@@ -17,10 +18,14 @@ import org.quorate.testing.Suite;
 @Tag(Suite.GUESTS)
 class TpmMigrationTest extends TwoNodes {
   private void withTpm(String storage) throws Exception {
-    source.stop(VM, false, Progress.SILENT);
-    source.set(
-        VM, ConfigChange.set(Map.of("tpmstate0", storage + ":1,version=v2.0")), Progress.SILENT);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(Map.of("tpmstate0", storage + ":1,version=v2.0")),
+            Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   private TpmOfGuest tpm(Guests node) throws Exception {
@@ -46,19 +51,19 @@ class TpmMigrationTest extends TwoNodes {
     withTpm("store");
     String register = write(source, "(first) ");
     way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
-    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
         .hasMessageContaining("no quorum");
     quorate = true;
     holds(source, "(first) ", register);
     register = write(source, "(second)");
 
     way.set(new Direct(destination));
-    source.migrations().migrate(VM, NODE2, TERMS, false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     holds(destination, "(second)", register);
     var unused = write(destination, "(third) ");
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
-    destination.stop(VM, false, Progress.SILENT);
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().stop(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     try (TpmOfGuest tpm = tpm(destination)) {
       assertThat(tpm.read()).as("after a new start").isEqualTo("(third) ");
     }
@@ -68,12 +73,12 @@ class TpmMigrationTest extends TwoNodes {
   void aTpmOnALocalStorageMovesWithTheLocalDisks() throws Exception {
     withTpm("own");
     String register = write(source, "(first) ");
-    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
     holds(destination, "(first) ", register);
     assertThat(dir.resolve("own-node1/images")).isEmptyDirectory();
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
-    destination.stop(VM, false, Progress.SILENT);
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().stop(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     try (TpmOfGuest tpm = tpm(destination)) {
       assertThat(tpm.read()).as("after a new start").isEqualTo("(first) ");
     }

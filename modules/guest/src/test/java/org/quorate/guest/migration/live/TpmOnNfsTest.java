@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.NfsServer;
+import org.quorate.guest.StartOptions;
 import org.quorate.testing.Suite;
 
 /** A TPM's state on an NFS server that the host does not mount. */
@@ -18,9 +19,9 @@ class TpmOnNfsTest extends ExportedTpm {
   void theStartIsRefused(@TempDir Path exported) throws Exception {
     addStorage("\nnfs: filer\n" + NfsServer.OPTIONS);
     try (NfsServer _ = new NfsServer(exported)) {
-      source.stop(VM, false, progress);
-      source.set(VM, ConfigChange.set(Map.of("tpmstate0", "filer:1")), progress);
-      assertThatThrownBy(() -> source.start(VM, false, progress))
+      source.driver().stop(VM, false, progress);
+      source.changes().set(VM, ConfigChange.set(Map.of("tpmstate0", "filer:1")), progress);
+      assertThatThrownBy(() -> source.driver().start(VM, StartOptions.DEFAULT, progress))
           .hasMessageContaining("cannot mount NFS");
     }
   }

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestSettings;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.volume.GuestDisks;
@@ -34,43 +35,48 @@ class MigrationToDisksTest extends TwoNodes {
 
   @BeforeEach
   void aGuestOnNode2WithItsDisksOnNode1() throws Exception {
-    source.create(
-        LOST,
-        Map.of(
-            "memory",
-            "16",
-            "virtio0",
-            "own:0.001,format=qcow2",
-            "virtio1",
-            "own:0.001",
-            "ide2",
-            "own:cloudinit"),
-        progress);
-    source.set(
-        LOST,
-        new ConfigChange(Map.of(), List.of("virtio1"), List.of(), Optional.empty(), false, false),
-        progress);
+    source
+        .creation()
+        .create(
+            LOST,
+            Map.of(
+                "memory",
+                "16",
+                "virtio0",
+                "own:0.001,format=qcow2",
+                "virtio1",
+                "own:0.001",
+                "ide2",
+                "own:cloudinit"),
+            progress);
+    source
+        .changes()
+        .set(
+            LOST,
+            new ConfigChange(
+                Map.of(), List.of("virtio1"), List.of(), Optional.empty(), false, false),
+            progress);
     Files.move(file(NODE1), file(NODE2));
-    assertThatThrownBy(() -> destination.start(LOST, false, progress))
+    assertThatThrownBy(() -> destination.driver().start(LOST, StartOptions.DEFAULT, progress))
         .hasMessageContaining("vm-306-disk");
     way.set(new Direct(source));
   }
 
   private void assertStartsOnNode1() throws Exception {
-    source.start(LOST, false, progress);
-    source.stop(LOST, false, progress);
+    source.driver().start(LOST, StartOptions.DEFAULT, progress);
+    source.driver().stop(LOST, false, progress);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void itMovesWithoutACopy(boolean byHand) throws Exception {
     if (byHand) {
-      destination.move(LOST, NODE1, TERMS, false, progress);
+      destination.driver().migrateOffline(LOST, NODE1, TERMS, false, progress);
     } else {
-      destination.handOver(LOST, NODE1, false, progress);
+      destination.offlineMigration().handOver(LOST, NODE1, false, progress);
     }
     assertThat(log).anyMatch(line -> line.contains("is on node 'node1' and not on this one"));
-    assertThat(destination.reachableDisks(LOST)).isEmpty();
+    assertThat(destination.driver().volumes(LOST)).isEmpty();
     assertStartsOnNode1();
   }
 
@@ -81,14 +87,14 @@ class MigrationToDisksTest extends TwoNodes {
     Path cfg = dir.resolve("pve/node2.cfg");
     Files.writeString(
         cfg, Files.readString(cfg).replace("dir: own\n", "dir: own\n\tnodes node1\n"));
-    destination.move(LOST, NODE1, TERMS, false, progress);
+    destination.driver().migrateOffline(LOST, NODE1, TERMS, false, progress);
     assertThat(source.config(LOST).snapshots()).containsExactly("before");
   }
 
   @Test
   void aDiskThatWasAddedMeanwhileIsCopied() throws Exception {
-    destination.set(LOST, ConfigChange.set(Map.of("virtio2", "other:0.001")), progress);
-    destination.move(LOST, NODE1, TERMS, false, progress);
+    destination.changes().set(LOST, ConfigChange.set(Map.of("virtio2", "other:0.001")), progress);
+    destination.driver().migrateOffline(LOST, NODE1, TERMS, false, progress);
     assertThat(log).anyMatch(line -> line.startsWith("virtio2: copying"));
     assertStartsOnNode1();
   }
@@ -96,7 +102,8 @@ class MigrationToDisksTest extends TwoNodes {
   @Test
   void aThirdNodeIsRefused() throws Exception {
     way.set(new Direct(guests(NODE3)));
-    assertThatThrownBy(() -> destination.move(LOST, NODE3, TERMS, false, progress))
+    assertThatThrownBy(
+            () -> destination.driver().migrateOffline(LOST, NODE3, TERMS, false, progress))
         .hasMessageContaining("disk virtio0")
         .hasMessageContaining("is not on node 'node2', nor on node 'node3'");
     assertThat(file(NODE2)).exists();
@@ -111,7 +118,8 @@ class MigrationToDisksTest extends TwoNodes {
   }
 
   private void assertRefused(String why) {
-    assertThatThrownBy(() -> destination.move(LOST, NODE1, TERMS, false, progress))
+    assertThatThrownBy(
+            () -> destination.driver().migrateOffline(LOST, NODE1, TERMS, false, progress))
         .isInstanceOf(Refused.class)
         .hasMessageContaining(why);
     assertThat(file(NODE2)).exists();
@@ -122,7 +130,7 @@ class MigrationToDisksTest extends TwoNodes {
     Files.setLastModifiedTime(
         dir.resolve("own-node1/images").resolve(disk().name()),
         FileTime.from(Instant.parse("2020-01-02T03:04:05Z")));
-    destination.move(LOST, NODE1, TERMS, false, progress);
+    destination.driver().migrateOffline(LOST, NODE1, TERMS, false, progress);
     assertThat(log)
         .anyMatch(line -> line.matches("virtio0: 'own:306/.*last change 2020-01-02T03:04:05Z.*"))
         .anyMatch(line -> line.startsWith("WARN: storage 'own' has no 'is_mountpoint'"));
@@ -162,7 +170,8 @@ class MigrationToDisksTest extends TwoNodes {
 
   @Test
   void theHaManagerIsRefused() {
-    assertThatThrownBy(() -> destination.handOverForHa(LOST, NODE1, false, progress))
+    assertThatThrownBy(
+            () -> destination.offlineMigration().handOverForHa(LOST, NODE1, false, progress))
         .hasMessageContaining("ha-manager set vm:306 --state ignored");
     assertThat(file(NODE2)).exists();
   }

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ReplicatedGuest;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.clone.Clones;
 import org.quorate.model.NodeName;
@@ -23,9 +24,9 @@ class ReadOnlyReplicationTest extends ReplicatedGuest {
   }
 
   private void stoppedWithDisk(String format, String options) throws Exception {
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     String disk = "own:0.004,format=" + format + options;
-    source.set(VM, ConfigChange.set(Map.of("scsi0", disk)), Progress.SILENT);
+    source.changes().set(VM, ConfigChange.set(Map.of("scsi0", disk)), Progress.SILENT);
     String path = file(NODE1, "vm-100-disk-0." + format).toString();
     FailingTargets.run("qemu-io", "-f", format, "-c", "write -P 5 0 1M", path);
   }
@@ -35,7 +36,7 @@ class ReadOnlyReplicationTest extends ReplicatedGuest {
   void aReadOnlyVolumeOfARunningGuest(String options) throws Exception {
     stoppedWithDisk("qcow2", options);
     copy(source, NODE2); // stores a bitmap in the image
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     for (int round = 0; round < 3; round++) {
       if (options.contains("snapshot")) {
         write(source, "scsi0", "-P 6 0 1M");
@@ -56,14 +57,14 @@ class ReadOnlyReplicationTest extends ReplicatedGuest {
     var linked =
         new Clones.Wish(clone, same, same, same, Optional.empty(), Optional.empty(), false);
     source.clones().clone(VM, linked, Progress.SILENT);
-    source.start(clone, false, Progress.SILENT);
+    source.driver().start(clone, StartOptions.DEFAULT, Progress.SILENT);
     try {
       for (int round = 0; round < 2; round++) {
         copy(source, NODE2);
         reads(format, file(NODE2, "base-100-disk-0." + format), "-P 5 0 1M");
       }
     } finally {
-      source.stop(clone, true, Progress.SILENT);
+      source.driver().stop(clone, true, Progress.SILENT);
     }
   }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.replication.Basis;
@@ -47,7 +48,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
   }
 
   private void createAgain() throws Exception {
-    source.create(VM, Map.of("memory", "16", "scsi0", NEW_DISK), Progress.SILENT);
+    source.creation().create(VM, Map.of("memory", "16", "scsi0", NEW_DISK), Progress.SILENT);
     fill(file(NODE1, DISK), "-P 2 1M 1M");
   }
 
@@ -63,7 +64,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
   void destroyingAGuestRemovesItsReplicas() throws Exception {
     replicated();
 
-    source.destroy(VM, false, false, progress);
+    source.driver().destroy(VM, false, false, progress);
 
     assertThat(files(NODE2)).isEmpty();
     assertThat(log).contains("removed the replica on node 'node2'");
@@ -75,14 +76,14 @@ class ReplicaIdentityTest extends ReplicaScenario {
   void aNewGuestNeverStartsFromTheReplicaOfOneDestroyedWhileTheTargetWasOffline() throws Exception {
     replicated();
     offline.add(NODE2);
-    source.destroy(VM, false, false, progress);
+    source.driver().destroy(VM, false, false, progress);
     assertThat(log).anyMatch(line -> line.startsWith("WARN: the replica on node 'node2'"));
     createAgain();
     assertThat(replicaOn(NODE2)).isEqualTo("none");
 
     giveToNode2();
 
-    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("does not exist");
     assertThat(files(NODE2)).isEmpty();
   }
@@ -109,7 +110,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
     fill(file(NODE1, SECOND), "-P 2 1M 1M");
     copy(source, NODE2);
     VmId other = new VmId(101);
-    source.create(other, Map.of(), Progress.SILENT);
+    source.creation().create(other, Map.of(), Progress.SILENT);
     for (String key : List.of("scsi0", "scsi1")) {
       source
           .disks()
@@ -170,7 +171,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
     replicated();
     set(source, "scsi1", NEW_DISK);
     copy(source, NODE2);
-    source.create(new VmId(101), Map.of(), Progress.SILENT);
+    source.creation().create(new VmId(101), Map.of(), Progress.SILENT);
     source
         .disks()
         .give(
@@ -179,7 +180,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
             progress);
 
     giveToNode2();
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
 
     holds(conflictCopy(NODE2), "-P 1 0 1M");
   }
@@ -315,16 +316,16 @@ class ReplicaIdentityTest extends ReplicaScenario {
     }
     giveToNode2();
 
-    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("does not exist");
     source.replication().cleanUp();
     assertThat(files(NODE1)).as("the failed node keeps its disk").containsExactly(DISK);
-    destination.handOver(VM, NODE3, false, progress);
+    destination.offlineMigration().handOver(VM, NODE3, false, progress);
 
-    guests(NODE3).start(VM, false, Progress.SILENT);
-    guests(NODE3).stop(VM, false, Progress.SILENT);
+    guests(NODE3).driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    guests(NODE3).driver().stop(VM, false, Progress.SILENT);
     holds(file(NODE3, DISK), "-P 1 0 1M");
-    guests(NODE3).destroy(VM, false, false, progress);
+    guests(NODE3).driver().destroy(VM, false, false, progress);
   }
 
   @Test
@@ -334,7 +335,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
     assertThat(bases(destination)).isEmpty();
     giveToNode2();
 
-    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("does not exist");
     holds(conflictCopy(NODE2), "-P 9 0 64k");
   }
@@ -352,7 +353,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
     assertThat(files(NODE1)).as("a failback would find it").containsExactly(DISK);
 
     if (destroy) {
-      destination.destroy(VM, false, false, progress);
+      destination.driver().destroy(VM, false, false, progress);
     } else {
       delete(destination, "unused0");
     }
@@ -367,13 +368,13 @@ class ReplicaIdentityTest extends ReplicaScenario {
     replicated();
     giveToNode2();
     Path notes = Files.createFile(dir.resolve("pve/nodes/node1/abandoned-disks"));
-    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .isInstanceOf(IOException.class);
     Files.delete(notes);
 
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
 
-    destination.stop(VM, false, Progress.SILENT);
+    destination.driver().stop(VM, false, Progress.SILENT);
     holds(file(NODE2, DISK), "-P 1 0 1M");
   }
 
@@ -388,7 +389,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
     assertThat(replicaOn(NODE2)).isEqualTo("scsi0 is not in the replica");
     giveToNode2();
 
-    assertThatThrownBy(() -> destination.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("scsi1 of VM 101");
     Files.delete(rescue);
   }
@@ -417,12 +418,12 @@ class ReplicaIdentityTest extends ReplicaScenario {
     giveToNode2();
 
     if (destroy) {
-      destination.destroy(VM, false, false, progress);
+      destination.driver().destroy(VM, false, false, progress);
     } else {
       Path config = dir.resolve("pve/nodes/node2/qemu-server/100.conf");
       Files.writeString(config, Files.readString(config).replaceFirst("scsi1: .*\n", ""));
-      destination.start(VM, false, Progress.SILENT);
-      destination.stop(VM, false, Progress.SILENT);
+      destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+      destination.driver().stop(VM, false, Progress.SILENT);
     }
     source.replication().cleanUp();
 
@@ -501,14 +502,14 @@ class ReplicaIdentityTest extends ReplicaScenario {
   void theDisksOnAFailedNodeNeverPassForThoseOfALaterGuest() throws Exception {
     replicated();
     giveToNode2();
-    destination.destroy(VM, false, false, progress);
-    destination.create(VM, Map.of("memory", "16", "scsi0", NEW_DISK), Progress.SILENT);
+    destination.driver().destroy(VM, false, false, progress);
+    destination.creation().create(VM, Map.of("memory", "16", "scsi0", NEW_DISK), Progress.SILENT);
 
     Files.move(
         dir.resolve("pve/nodes/node2/qemu-server/100.conf"),
         dir.resolve("pve/nodes/node1/qemu-server/100.conf"));
 
-    assertThatThrownBy(() -> source.start(VM, false, Progress.SILENT))
+    assertThatThrownBy(() -> source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageContaining("does not exist");
     holds(conflictCopy(NODE1), "-P 1 0 1M");
   }
@@ -545,7 +546,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
     assertThatThrownBy(() -> source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress))
         .hasMessageContaining("pvesm set own --shared 1");
     Files.delete(dir.resolve("pve/replication.cfg"));
-    assertThatThrownBy(() -> source.move(VM, NODE2, TERMS, false, progress))
+    assertThatThrownBy(() -> source.driver().migrateOffline(VM, NODE2, TERMS, false, progress))
         .hasMessageContaining("mark the storage shared");
 
     assertThat(files(NODE1)).containsExactly(DISK);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.replication.Basis;
@@ -29,7 +30,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
 
   private void startIf(boolean running) throws Exception {
     if (running) {
-      source.start(VM, false, Progress.SILENT);
+      source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     }
   }
 
@@ -37,13 +38,15 @@ class ReplicaMigrationTest extends ReplicaScenario {
   void aDiskThatIsSentInFullDuringALiveMigrationIsTheOneTheGuestWritesTo() throws Exception {
     set(source, "scsi0", "own:0.004");
     copy(source, NODE2);
-    source.start(VM, false, Progress.SILENT); // a raw disk has no bitmap now
+    source
+        .driver()
+        .start(VM, StartOptions.DEFAULT, Progress.SILENT); // a raw disk has no bitmap now
     write(source, "scsi0", "-P 1 0 1M");
 
     migrate(source, NODE2, TERMS);
 
     write(destination, "scsi0", "-P 2 1M 1M");
-    destination.stop(VM, false, Progress.SILENT);
+    destination.driver().stop(VM, false, Progress.SILENT);
     holds(file(NODE2, "vm-100-disk-0.raw"), "-P 1 0 1M", "-P 2 1M 1M");
   }
 
@@ -97,19 +100,21 @@ class ReplicaMigrationTest extends ReplicaScenario {
       throws Exception {
     set(source, "scsi0", QCOW2);
     set(source, "ide2", "own:cloudinit");
-    source.set(VM, ConfigChange.set(Map.of("bios", "ovmf", "efidisk0", "own:1")), Progress.SILENT);
+    source
+        .changes()
+        .set(VM, ConfigChange.set(Map.of("bios", "ovmf", "efidisk0", "own:1")), Progress.SILENT);
     fill(file(NODE1, DISK), "-P 1 0 1M");
     startIf(running);
     copy(source, NODE2);
     copy(source, NODE2);
     assertThat(replicaOn(NODE2)).isEqualTo("OK");
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
 
     giveToNode2();
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     write(destination, "scsi0", "-P 2 1M 1M");
     if (!running) {
-      destination.stop(VM, false, Progress.SILENT);
+      destination.driver().stop(VM, false, Progress.SILENT);
     }
     copy(destination, NODE1);
     migrate(destination, NODE1, TERMS);
@@ -124,7 +129,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
   /** Loses quorum after the last sync, so that the guest resumes on its source. */
   private void failedMigration() throws Exception {
     way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
-    assertThatThrownBy(() -> source.migrations().migrate(VM, NODE2, TERMS, false, progress))
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
         .hasMessageContaining("no quorum");
     quorate = true;
   }
@@ -132,7 +137,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
   @Test
   void theDisksOfAGuestThatStayedAreNoReplica() throws Exception {
     set(source, "scsi0", QCOW2);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
 
     failedMigration();
 
@@ -146,28 +151,28 @@ class ReplicaMigrationTest extends ReplicaScenario {
   @Test
   void aHibernatedGuestNeverResumesOnOlderDisks() throws Exception {
     set(source, "scsi0", QCOW2);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     copy(source, NODE2);
-    source.hibernate(VM, Optional.of(new StorageId("store")), progress);
+    source.driver().hibernate(VM, Optional.of(new StorageId("store")), progress);
     assertThat(replicaOn(NODE2)).startsWith("vmstate holds hibernation state");
 
     giveToNode2();
     copy(destination, NODE1);
 
-    assertThat(destination.isAsleep(VM)).isFalse();
+    assertThat(destination.driver().isHibernated(VM)).isFalse();
   }
 
   @Test
   void savedMemoryOnTheFailedNodeIsNoStartObstacle() throws Exception {
     set(source, "scsi0", QCOW2);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     copy(source, NODE2);
-    source.hibernate(VM, Optional.of(new StorageId("own")), progress);
+    source.driver().hibernate(VM, Optional.of(new StorageId("own")), progress);
 
     giveToNode2();
 
     assertThat(destination.startCheck().of(VM).obstacles()).isEmpty();
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   @Test
@@ -187,7 +192,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
   void aTpmLeavesNoConflictCopyBehindALiveMigration() throws Exception {
     set(source, "scsi0", QCOW2);
     set(source, "tpmstate0", "own:1,version=v2.0");
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
 
     migrate(source, NODE2, TERMS);
     copy(destination, NODE1);
@@ -199,7 +204,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
   @Test
   void aGuestMigratesToItsJobsTargetBeforeTheFirstSync() throws Exception {
     set(source, "scsi0", QCOW2);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     write(source, "scsi0", "-P 1 0 1M");
 
     migrate(source, NODE2, TERMS);
@@ -213,17 +218,19 @@ class ReplicaMigrationTest extends ReplicaScenario {
     delete(source, "virtio0");
     set(source, "scsi0", QCOW2);
     set(source, "scsi1", QCOW2);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     source.snapshots().take(VM, "before", "", true, progress);
-    source.stop(VM, false, Progress.SILENT);
-    source.set(
-        VM,
-        new ConfigChange(Map.of(), List.of("scsi1"), List.of(), Optional.empty(), false, true),
-        Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source
+        .changes()
+        .set(
+            VM,
+            new ConfigChange(Map.of(), List.of("scsi1"), List.of(), Optional.empty(), false, true),
+            Progress.SILENT);
     copy(source, NODE2);
 
     giveToNode2();
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     source.replication().cleanUp();
 
     assertThat(files(NODE1)).hasSize(3).allMatch(name -> name.contains("-conflict-"));
@@ -239,7 +246,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
         .anyMatch(why -> why.contains("snapshots (before)"));
 
     giveToNode2();
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
 
     assertThat(destination.config(VM).snapshotDescription("before")).startsWith("LOST");
     assertThatThrownBy(() -> destination.snapshots().rollback(VM, "before", progress))
@@ -267,7 +274,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
             VM,
             new Clones.Wish(clone, none, none, none, Optional.empty(), Optional.empty(), false),
             progress);
-    source.start(clone, false, Progress.SILENT);
+    source.driver().start(clone, StartOptions.DEFAULT, Progress.SILENT);
     try {
       copy(source, NODE2);
       copy(source, NODE2);
@@ -277,19 +284,19 @@ class ReplicaMigrationTest extends ReplicaScenario {
 
       holds(file(NODE2, base), "-P 1 0 1M");
       assertThat(files(NODE1)).containsExactly(base);
-      destination.destroy(VM, false, false, progress);
+      destination.driver().destroy(VM, false, false, progress);
       assertThat(files(NODE1)).as("the clone still needs it").containsExactly(base);
-      source.create(VM, Map.of(), Progress.SILENT);
+      source.creation().create(VM, Map.of(), Progress.SILENT);
     } finally {
-      source.stop(clone, false, Progress.SILENT);
+      source.driver().stop(clone, false, Progress.SILENT);
     }
   }
 
   @Test
   void aLinkedCloneFailsOverWithoutItsBase() throws Exception {
     VmId template = new VmId(101);
-    source.destroy(VM, false, false, progress);
-    source.create(template, Map.of("memory", "16", "scsi0", QCOW2), Progress.SILENT);
+    source.driver().destroy(VM, false, false, progress);
+    source.creation().create(template, Map.of("memory", "16", "scsi0", QCOW2), Progress.SILENT);
     fill(dir.resolve("own-node1/images/101/vm-101-disk-0.qcow2"), "-P 1 0 1M");
     source.clones().template(template, progress);
     Optional<String> none = Optional.empty();
@@ -303,7 +310,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
     assertThat(replicaOn(NODE2)).isEqualTo("OK");
 
     giveToNode2();
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
 
     holds(file(NODE2, DISK), "-P 1 0 1M");
     copy(destination, NODE1);

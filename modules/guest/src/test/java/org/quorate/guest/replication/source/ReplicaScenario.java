@@ -21,18 +21,18 @@ import org.quorate.model.process.Program;
 abstract class ReplicaScenario extends ReplicatedGuest {
   @BeforeEach
   void stoppedGuestWithJob() throws Exception {
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     Files.copy(dir.resolve("pve/node1.cfg"), dir.resolve("pve/storage.cfg"));
     Files.writeString(
         dir.resolve("pve/replication.cfg"), "local: 100-0\n\ttarget node2\n\tsource node1\n");
   }
 
   void set(Guests node, String key, String value) throws Exception {
-    node.set(VM, ConfigChange.set(Map.of(key, value)), Progress.SILENT);
+    node.changes().set(VM, ConfigChange.set(Map.of(key, value)), Progress.SILENT);
   }
 
   void delete(Guests node, String key) throws Exception {
-    node.set(VM, ConfigChange.delete(key), Progress.SILENT);
+    node.changes().set(VM, ConfigChange.delete(key), Progress.SILENT);
   }
 
   Path file(NodeName node, String name) {
@@ -75,12 +75,12 @@ abstract class ReplicaScenario extends ReplicatedGuest {
   void migrate(Guests from, NodeName to, MigrationOptions terms) throws Exception {
     Guests there = to.equals(NODE1) ? source : destination;
     way.set(new Direct(there));
-    if (from.running(VM)) {
-      from.migrations().migrate(VM, to, terms, false, progress);
+    if (from.driver().running(VM)) {
+      from.liveMigration().migrate(VM, to, terms, false, progress);
     } else if (terms.localDisks()) {
-      from.move(VM, to, terms, false, progress);
+      from.driver().migrateOffline(VM, to, terms, false, progress);
     } else {
-      from.handOver(VM, to, false, progress);
+      from.offlineMigration().handOver(VM, to, false, progress);
     }
     Awaitility.await().atMost(LIMIT).until(() -> there.config(VM).get("lock").isEmpty());
   }
@@ -91,7 +91,7 @@ abstract class ReplicaScenario extends ReplicatedGuest {
         .replication()
         .catalogs()
         .lookup()
-        .of(VM, source.everywhere().get(VM))
+        .of(VM, source.configs().everywhere().get(VM))
         .flatMap(replicas -> replicas.on(node))
         .map(replica -> replica.canStart() ? "OK" : replica.gapsText())
         .orElse("none");

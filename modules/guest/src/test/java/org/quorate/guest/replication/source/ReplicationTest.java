@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ReplicatedGuest;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
@@ -27,12 +28,14 @@ class ReplicationTest extends ReplicatedGuest {
   private static final int SLOW = 1 << 20;
 
   private void withOwnDisks() throws Exception {
-    source.stop(VM, false, Progress.SILENT);
-    source.set(
-        VM,
-        ConfigChange.set(Map.of("scsi0", "own:0.1,format=qcow2", "virtio1", "own:0.02")),
-        Progress.SILENT);
-    source.start(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source
+        .changes()
+        .set(
+            VM,
+            ConfigChange.set(Map.of("scsi0", "own:0.1,format=qcow2", "virtio1", "own:0.02")),
+            Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
   }
 
   private void write(Guests node, String pattern) throws Exception {
@@ -61,7 +64,7 @@ class ReplicationTest extends ReplicatedGuest {
 
     // What a qcow2 file remembers outlives the guest's QEMU.
     write(source, "-P 7 4M 1M");
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     copy(source, NODE2);
     assertThat(bases(destination).getFirst()).isNotEqualTo(Basis.NOTHING);
     reads(NODE2, "-P 7 4M 1M");
@@ -69,11 +72,11 @@ class ReplicationTest extends ReplicatedGuest {
     assertThat(bases(destination)).containsExactly(Basis.REPLICA, Basis.REPLICA);
 
     // Node 1 is lost after it wrote more.
-    source.start(VM, false, Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     write(source, "-P 8 4M 1M");
-    source.stop(VM, false, Progress.SILENT);
+    source.driver().stop(VM, false, Progress.SILENT);
     giveToNode2();
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     reads(NODE2, "-P 5 1M 1M", "-P 7 4M 1M");
     write(destination, "-P 9 5M 1M");
     copy(destination, NODE1);
@@ -112,15 +115,15 @@ class ReplicationTest extends ReplicatedGuest {
     write(source, "-P 5 0 20M");
     copy(source, NODE2);
     write(source, "-P 6 1M 1M");
-    source.migrations().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
     assertThat(state(destination)).isEqualTo("running");
     write(destination, "-P 7 2M 1M");
     reads(NODE2, "-P 5 0 1M", "-P 6 1M 1M", "-P 7 2M 1M");
 
-    destination.stop(VM, false, Progress.SILENT);
-    destination.handOver(VM, NODE1, false, progress);
-    source.start(VM, false, Progress.SILENT);
+    destination.driver().stop(VM, false, Progress.SILENT);
+    destination.offlineMigration().handOver(VM, NODE1, false, progress);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     reads(NODE1, "-P 5 0 1M", "-P 6 1M 1M", "-P 7 2M 1M");
     copy(source, NODE2);
     assertThat(bases(destination)).startsWith(Basis.REPLICA);
@@ -133,11 +136,11 @@ class ReplicationTest extends ReplicatedGuest {
   void aStoppedGuestTakesItsDisksAlong() throws Exception {
     withOwnDisks();
     write(source, "-P 5 1M 1M");
-    source.stop(VM, false, Progress.SILENT);
-    source.move(VM, NODE2, TERMS, false, progress);
+    source.driver().stop(VM, false, Progress.SILENT);
+    source.driver().migrateOffline(VM, NODE2, TERMS, false, progress);
     assertThat(dir.resolve("own-node1/images")).isEmptyDirectory();
     reads(NODE2, "-P 5 1M 1M", "-P 0 2M 18M");
-    destination.start(VM, false, Progress.SILENT);
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     write(destination, "-P 6 2M 1M");
     reads(NODE2, "-P 5 1M 1M", "-P 6 2M 1M");
   }

@@ -1,0 +1,110 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.start.StartObstacle;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/**
+ * The operations that every type of guest supports on this node. Code that handles guests of any
+ * type, such as bulk actions and the start at boot, depends only on this.
+ *
+ * <p>Methods throw {@link InvalidInput} for invalid values and {@link Refused} when the guest's
+ * state forbids the operation; nothing was changed in either case. An {@link IOException} means
+ * that the operation failed: a failed start leaves no process, and a failed stop names what
+ * remains.
+ */
+public interface GuestDriver {
+  /** The type of the guests that this driver manages. */
+  GuestType type();
+
+  /** The guests whose configuration is on this node. */
+  SortedSet<VmId> local() throws IOException;
+
+  /** The guests that run on this node, wherever their configuration is. */
+  SortedSet<VmId> runningHere() throws IOException;
+
+  /**
+   * Whether the guest runs on this node, wherever its configuration is. The target of an incoming
+   * migration does not count as running.
+   */
+  boolean running(VmId vmid) throws IOException;
+
+  /** The status of this node's guests, ordered by ID, without querying their processes. */
+  List<GuestStatus> list() throws IOException, InterruptedException;
+
+  /** The status of one guest, including what its process reports. */
+  GuestStatus status(VmId vmid) throws IOException, InterruptedException;
+
+  /** An option of a guest of this node, such as {@code onboot}; empty if it is not set. */
+  Optional<String> option(VmId vmid, String key) throws IOException;
+
+  /** The volumes that belong to this ID, on the storages that this node can reach now. */
+  List<VolumeId> volumes(VmId vmid) throws IOException;
+
+  /** What prevents the guest from starting on this node now. */
+  List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException;
+
+  /** Starts the guest, provided that this node has quorum and owns it. */
+  void start(VmId vmid, StartOptions options, Progress progress)
+      throws IOException, InterruptedException;
+
+  /**
+   * Starts a guest of the {@link BootQueue}.
+   *
+   * @return false if it is no longer queued; nothing was done then
+   */
+  boolean startQueued(VmId vmid, Progress progress) throws IOException, InterruptedException;
+
+  /** Stops the guest immediately, like a power cut. A guest that is already stopped is no error. */
+  void stop(VmId vmid, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException;
+
+  /**
+   * Asks the guest's operating system to shut down, and waits for it.
+   *
+   * @param force stop the guest when the timeout expires, instead of failing
+   * @return false if it was stopped by force
+   */
+  boolean shutdown(
+      VmId vmid, Duration timeout, boolean force, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException;
+
+  /** Pauses the guest; its memory stays allocated. */
+  void pause(VmId vmid) throws IOException, InterruptedException;
+
+  /**
+   * Saves the guest's memory to a volume and stops it; the next start resumes it.
+   *
+   * @param storage for the memory; empty to use the guest's configuration
+   */
+  void hibernate(VmId vmid, Optional<StorageId> storage, Progress progress)
+      throws IOException, InterruptedException;
+
+  /**
+   * Removes a stopped guest and its disks. Disks that no longer exist are no error.
+   *
+   * @param unreferenced also remove the guest's disks that its configuration does not reference
+   */
+  void destroy(VmId vmid, boolean unreferenced, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException;
+
+  /**
+   * Migrates a stopped guest. Its local disks are copied to the target storages of the options, and
+   * freed here once the target owns the guest.
+   */
+  void migrateOffline(
+      VmId vmid, NodeName target, MigrationOptions options, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException;
+}

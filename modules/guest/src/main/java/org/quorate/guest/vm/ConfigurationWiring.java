@@ -1,0 +1,70 @@
+package org.quorate.guest.vm;
+
+import org.quorate.guest.cloudinit.CloudInit;
+import org.quorate.guest.edit.GuestCreation;
+import org.quorate.guest.edit.GuestEdit;
+import org.quorate.guest.launch.ClusterDefinitions;
+import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.reconfigure.GuestChange;
+import org.quorate.guest.reconfigure.HotPlug;
+
+/** Builds the operations that create, change and evaluate configurations. */
+public final class ConfigurationWiring {
+  public final ClusterDefinitions clusterDefinitions;
+  public final GuestEdit guestEdit;
+  public final LaunchPlanner launchPlanner;
+  public final HotPlug hotPlug;
+  public final GuestChange guestChange;
+  public final CloudInit cloudInit;
+  public final GuestCreation guestCreation;
+
+  ConfigurationWiring(RuntimeWiring runtime, VolumeWiring volumes) {
+    clusterDefinitions = new ClusterDefinitions(runtime.settings, runtime.processes, runtime.pci);
+    guestEdit =
+        new GuestEdit(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            volumes.importSources,
+            volumes.diskCopy,
+            volumes.guestDisks,
+            volumes.sharedDiskCheck);
+    launchPlanner =
+        new LaunchPlanner(
+            runtime.store,
+            runtime.storages,
+            runtime.runFiles,
+            runtime.taps,
+            runtime.probe,
+            clusterDefinitions,
+            guestEdit,
+            runtime.pci);
+    hotPlug =
+        new HotPlug(
+            runtime.storages, runtime.taps, runtime.processes, volumes.cdImages, launchPlanner);
+    guestChange =
+        new GuestChange(
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.processes,
+            hotPlug,
+            volumes.disks,
+            runtime.activeVolumes,
+            volumes.guestDisks,
+            volumes.newDisksFactory,
+            guestEdit);
+    cloudInit =
+        new CloudInit(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.runFiles,
+            runtime.locker,
+            runtime.processes,
+            runtime.activeVolumes);
+    guestCreation =
+        new GuestCreation(
+            runtime.store, runtime.probe, runtime.locker, volumes.newDisksFactory, guestEdit);
+  }
+}

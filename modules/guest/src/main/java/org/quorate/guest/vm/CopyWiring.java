@@ -1,0 +1,59 @@
+package org.quorate.guest.vm;
+
+import org.quorate.guest.backup.Backups;
+import org.quorate.guest.backup.Restores;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.snapshot.Snapshots;
+
+/** Builds snapshots, clones, backups and restores. */
+public final class CopyWiring {
+  public final Backups backups;
+  public final Clones clones;
+  public final Restores restores;
+  public final Snapshots snapshots;
+
+  CopyWiring(RuntimeWiring runtime, VolumeWiring volumes, LifecycleWiring lifecycle) {
+    backups =
+        new Backups(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.processes,
+            runtime.guestFreeze,
+            runtime.activeVolumes);
+    clones =
+        new Clones(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.processes,
+            volumes.diskSnapshots,
+            volumes.diskCopy,
+            volumes.newDisksFactory);
+    restores =
+        new Restores(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.processes,
+            clones,
+            volumes.diskSnapshots,
+            runtime.activeVolumes,
+            volumes.diskCopy,
+            volumes.guestDisks,
+            volumes.newDisksFactory);
+    snapshots =
+        new Snapshots(
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.processes,
+            lifecycle.hibernation,
+            volumes.diskSnapshots,
+            volumes.newDisksFactory,
+            lifecycle.guestStop);
+  }
+}

@@ -1,0 +1,105 @@
+package org.quorate.guest.vm;
+
+import java.nio.file.Path;
+import org.quorate.guest.LocalLocks;
+import org.quorate.guest.lifecycle.GuardedStart;
+import org.quorate.guest.lifecycle.GuestRemoval;
+import org.quorate.guest.lifecycle.GuestStart;
+import org.quorate.guest.lifecycle.GuestStop;
+import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.lifecycle.StartCheck;
+
+/** Builds start, stop, hibernation and removal. */
+public final class LifecycleWiring {
+  public final GuestStop guestStop;
+  public final Hibernation hibernation;
+  public final GuestStart guestStart;
+  public final GuardedStart guardedStart;
+  public final GuestRemoval guestRemoval;
+  public final StartCheck startCheck;
+
+  private final RuntimeWiring runtime;
+  private final VolumeWiring volumes;
+  private final ConfigurationWiring configuration;
+
+  LifecycleWiring(RuntimeWiring runtime, VolumeWiring volumes, ConfigurationWiring configuration) {
+    this.runtime = runtime;
+    this.volumes = volumes;
+    this.configuration = configuration;
+    guestStop =
+        new GuestStop(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.runFiles,
+            runtime.postStops,
+            runtime.locker,
+            runtime.processes,
+            runtime.cleanup,
+            runtime.bootQueue,
+            runtime.marks);
+    hibernation =
+        new Hibernation(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.runFiles,
+            runtime.locker,
+            runtime.processes,
+            runtime.guestFreeze,
+            volumes.diskCopy,
+            volumes.newDisksFactory,
+            guestStop);
+    guestStart = guestStart(new LocalLocks(Path.of("/proc/locks")));
+    guardedStart =
+        new GuardedStart(
+            runtime.locker,
+            runtime.bootQueue,
+            guestStart,
+            runtime.ownership,
+            runtime.misplacedGuests,
+            runtime.exitWatcher);
+    guestRemoval =
+        new GuestRemoval(
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.processes,
+            runtime.cleanup,
+            volumes.guestDisks,
+            volumes.strandedDisks);
+    startCheck =
+        new StartCheck(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.taps,
+            runtime.processes,
+            runtime.hasReplica,
+            configuration.launchPlanner);
+  }
+
+  /** A start that looks up the holders of image runtime.locks in {@code imageLocks}. */
+  public GuestStart guestStart(LocalLocks imageLocks) {
+    return new GuestStart(
+        runtime.settings,
+        runtime.store,
+        runtime.storages,
+        runtime.runFiles,
+        runtime.taps,
+        runtime.postStops,
+        runtime.processes,
+        runtime.cleanup,
+        runtime.marks,
+        configuration.cloudInit,
+        configuration.launchPlanner,
+        hibernation,
+        runtime.activeVolumes,
+        volumes.cdImages,
+        volumes.sharedDiskCheck,
+        volumes.newDisksFactory,
+        configuration.guestEdit,
+        imageLocks,
+        runtime.pci);
+  }
+}

@@ -1,0 +1,172 @@
+package org.quorate.guest.vm;
+
+import org.quorate.guest.migration.check.MigrationPreconditions;
+import org.quorate.guest.migration.disks.IncomingDisks;
+import org.quorate.guest.migration.disks.SourceDiskCleanup;
+import org.quorate.guest.migration.disks.VolumeLookup;
+import org.quorate.guest.migration.live.IncomingQemu;
+import org.quorate.guest.migration.live.LiveMigration;
+import org.quorate.guest.migration.live.MigrationSource;
+import org.quorate.guest.migration.live.MigrationTarget;
+import org.quorate.guest.migration.live.OrphanedMigrationDisks;
+import org.quorate.guest.migration.live.OutgoingDisks;
+import org.quorate.guest.migration.live.TargetPreparation;
+import org.quorate.guest.migration.offline.MigrationToDisks;
+import org.quorate.guest.migration.offline.OfflineDiskCopy;
+import org.quorate.guest.migration.offline.OfflineMigration;
+
+/** Builds live and offline migration, for both the source and the target. */
+public final class MigrationWiring {
+  public final MigrationPreconditions migrationPreconditions;
+  public final IncomingDisks incomingDisks;
+  public final SourceDiskCleanup sourceDiskCleanup;
+  public final VolumeLookup volumeLookup;
+  public final IncomingQemu incomingQemu;
+  public final MigrationTarget migrationTarget;
+  public final OrphanedMigrationDisks orphanedMigrationDisks;
+  public final TargetPreparation targetPreparation;
+  public final OutgoingDisks.Factory outgoingDisksFactory;
+  public final MigrationSource.Factory migrationSourceFactory;
+  public final LiveMigration liveMigration;
+  public final OfflineDiskCopy.Factory offlineDiskCopyFactory;
+  public final MigrationToDisks migrationToDisks;
+  public final OfflineMigration offlineMigration;
+
+  MigrationWiring(
+      RuntimeWiring runtime,
+      VolumeWiring volumes,
+      ConfigurationWiring configuration,
+      LifecycleWiring lifecycle,
+      ReplicationWiring replicating) {
+    migrationPreconditions =
+        new MigrationPreconditions(
+            runtime.settings, runtime.store, runtime.storages, volumes.cdImages, runtime.cluster);
+    incomingDisks =
+        new IncomingDisks(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.processes,
+            runtime.movedDisks,
+            volumes.diskCopy,
+            volumes.receivedDisks);
+    sourceDiskCleanup = new SourceDiskCleanup(runtime.store, runtime.storages, runtime.movedDisks);
+    volumeLookup =
+        new VolumeLookup(runtime.settings, runtime.store, runtime.storages, runtime.movedDisks);
+    incomingQemu =
+        new IncomingQemu(
+            runtime.store,
+            runtime.replicas,
+            runtime.locker,
+            runtime.processes,
+            runtime.cleanup,
+            runtime.marks,
+            incomingDisks,
+            runtime.exitWatcher::expect);
+    migrationTarget =
+        new MigrationTarget(
+            runtime.store,
+            runtime.locker,
+            runtime.processes,
+            runtime.marks,
+            runtime.cluster,
+            incomingDisks,
+            incomingQemu);
+    orphanedMigrationDisks =
+        new OrphanedMigrationDisks(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.locks,
+            runtime.processes,
+            runtime.movedDisks,
+            runtime.marks,
+            sourceDiskCleanup,
+            runtime.cluster,
+            incomingDisks,
+            incomingQemu);
+    targetPreparation =
+        new TargetPreparation(
+            runtime.settings,
+            runtime.store,
+            runtime.locker,
+            runtime.processes,
+            runtime.marks,
+            configuration.cloudInit,
+            lifecycle.guestStart,
+            runtime.cluster,
+            incomingDisks,
+            incomingQemu,
+            migrationTarget::expect);
+    outgoingDisksFactory =
+        new OutgoingDisks.Factory(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.processes,
+            sourceDiskCleanup);
+    migrationSourceFactory =
+        new MigrationSource.Factory(
+            runtime.settings,
+            runtime.store,
+            runtime.processes,
+            runtime.cleanup,
+            runtime.marks,
+            runtime.cluster,
+            lifecycle.guestStop,
+            outgoingDisksFactory,
+            replicating.replicaHandOverFactory);
+    liveMigration =
+        new LiveMigration(
+            runtime.settings,
+            runtime.store,
+            runtime.locker,
+            runtime.processes,
+            runtime.marks,
+            incomingDisks,
+            incomingQemu,
+            migrationTarget,
+            orphanedMigrationDisks,
+            targetPreparation,
+            runtime.guestFreeze,
+            volumes.cdImages,
+            migrationSourceFactory,
+            replicating.replicaHandOverFactory,
+            runtime.cluster,
+            migrationPreconditions,
+            runtime.exitWatcher::expect);
+    offlineDiskCopyFactory =
+        new OfflineDiskCopy.Factory(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.cleanup,
+            runtime.cluster,
+            sourceDiskCleanup,
+            volumes.diskCopy);
+    migrationToDisks =
+        new MigrationToDisks(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.cleanup,
+            offlineDiskCopyFactory,
+            migrationPreconditions,
+            runtime.cluster);
+    offlineMigration =
+        new OfflineMigration(
+            runtime.store,
+            runtime.storages,
+            runtime.replicas,
+            runtime.locker,
+            runtime.processes,
+            runtime.cleanup,
+            runtime.bootQueue,
+            migrationToDisks,
+            replicating.incompleteFailover,
+            replicating.replicaHandOverFactory,
+            offlineDiskCopyFactory,
+            migrationPreconditions,
+            runtime.cluster);
+  }
+}

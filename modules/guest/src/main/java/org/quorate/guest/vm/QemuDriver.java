@@ -1,0 +1,211 @@
+package org.quorate.guest.vm;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.quorate.guest.GuestDriver;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestStatus;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.lifecycle.GuestRemoval;
+import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.lifecycle.StartOverrides;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.start.StartObstacle;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/** The driver for QEMU virtual machines, with the lifecycle operations that only VMs have. */
+public final class QemuDriver implements GuestDriver {
+  private final GuestWiring wiring;
+
+  QemuDriver(GuestWiring wiring) {
+    this.wiring = wiring;
+  }
+
+  @Override
+  public GuestType type() {
+    return GuestType.VM;
+  }
+
+  @Override
+  public SortedSet<VmId> local() throws IOException {
+    return wiring.runtime.store.local();
+  }
+
+  @Override
+  public SortedSet<VmId> runningHere() throws IOException {
+    SortedSet<VmId> known = new TreeSet<>(wiring.runtime.processes.started());
+    known.addAll(wiring.runtime.store.local());
+    SortedSet<VmId> running =
+        new TreeSet<>(QemuProcess.findAll(wiring.runtime.runFiles, known).keySet());
+    running.removeAll(wiring.runtime.marks.allIncoming().keySet());
+    return running;
+  }
+
+  @Override
+  public boolean running(VmId vmid) throws IOException {
+    return wiring.runtime.processes.find(vmid).isPresent()
+        && wiring.runtime.marks.incoming(vmid).isEmpty();
+  }
+
+  @Override
+  public List<GuestStatus> list() throws IOException, InterruptedException {
+    return wiring.monitoring.statusReader.all();
+  }
+
+  @Override
+  public GuestStatus status(VmId vmid) throws IOException, InterruptedException {
+    return wiring.monitoring.statusReader.status(vmid, wiring.runtime.store.require(vmid), true);
+  }
+
+  @Override
+  public Optional<String> option(VmId vmid, String key) throws IOException {
+    return wiring.runtime.store.require(vmid).get(key);
+  }
+
+  @Override
+  public List<VolumeId> volumes(VmId vmid) throws IOException {
+    return wiring.runtime.storages.reachableVolumes(vmid);
+  }
+
+  @Override
+  public List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException {
+    return wiring.lifecycle.startCheck.of(vmid).obstacles();
+  }
+
+  @Override
+  public void start(VmId vmid, StartOptions options, Progress progress)
+      throws IOException, InterruptedException {
+    start(vmid, options, StartOverrides.NOTHING, progress);
+  }
+
+  /** Starts the VM with another machine type or CPU for this run. */
+  public void start(VmId vmid, StartOptions options, StartOverrides overrides, Progress progress)
+      throws IOException, InterruptedException {
+    wiring.lifecycle.guardedStart.start(vmid, options, overrides, progress);
+  }
+
+  @Override
+  public boolean startQueued(VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
+    return wiring.lifecycle.guardedStart.startQueued(vmid, progress);
+  }
+
+  @Override
+  public void stop(VmId vmid, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    stop(vmid, ignoreLock, Optional.empty(), progress);
+  }
+
+  /**
+   * As {@link #stop(VmId, boolean, Progress)}.
+   *
+   * @param killTimeout how long a QEMU that hangs may take before it is killed; empty for the usual
+   */
+  public void stop(VmId vmid, boolean ignoreLock, Optional<Duration> killTimeout, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = wiring.runtime.locker.lock(vmid)) {
+      wiring.lifecycle.guestStop.requireAllowed(
+          vmid, ignoreLock || wiring.runtime.misplacedGuests.runsWithoutFile(vmid));
+      wiring.runtime.bootQueue.settle(vmid);
+      wiring.lifecycle.guestStop.stop(vmid, killTimeout, progress);
+    }
+  }
+
+  @Override
+  public boolean shutdown(
+      VmId vmid, Duration timeout, boolean force, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    boolean free = ignoreLock || wiring.runtime.misplacedGuests.runsWithoutFile(vmid);
+    return wiring.lifecycle.guestStop.shutdown(vmid, timeout, force, free, progress);
+  }
+
+  /** Shuts the guest down and starts it again, with its pending changes. */
+  public void reboot(VmId vmid, Duration limit, Progress progress)
+      throws IOException, InterruptedException {
+    wiring.runtime.processes.requireRunning(vmid);
+    wiring.runtime.ownership.await(vmid, "VM " + vmid + " is not rebooted", false, progress);
+    List<String> obstacles = wiring.configuration.launchPlanner.permanentObstacles(vmid);
+    if (!obstacles.isEmpty()) {
+      throw new Refused(
+          "VM "
+              + vmid
+              + " is not rebooted, because it could not start again: "
+              + String.join("; ", obstacles));
+    }
+    wiring.lifecycle.guestStop.shutdown(vmid, limit, false, false, progress);
+    start(vmid, StartOptions.DEFAULT.waitingForQuorum(), progress);
+  }
+
+  @Override
+  public void pause(VmId vmid) throws IOException, InterruptedException {
+    wiring.monitoring.machineControl.pause(vmid, true, false);
+  }
+
+  @Override
+  public void hibernate(VmId vmid, Optional<StorageId> storage, Progress progress)
+      throws IOException, InterruptedException {
+    wiring.lifecycle.hibernation.suspend(vmid, storage, progress);
+  }
+
+  /** Whether the guest's memory lies on a volume. */
+  public boolean isHibernated(VmId vmid) throws IOException {
+    return Hibernation.of(wiring.runtime.store.require(vmid)).isPresent();
+  }
+
+  /**
+   * Removes what a guest that ended left on this node: interfaces, sockets, helpers.
+   *
+   * @throws Refused when it runs
+   */
+  public void cleanUp(VmId vmid) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = wiring.runtime.locker.lock(vmid)) {
+      if (wiring.runtime.processes.find(vmid).isPresent() || wiring.runtime.marks.has(vmid)) {
+        throw new Refused("VM " + vmid + " is running: there is nothing to clean up");
+      }
+      wiring.runtime.cleanup.afterExit(vmid);
+    }
+  }
+
+  @Override
+  public void destroy(VmId vmid, boolean unreferenced, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    destroy(vmid, unreferenced, ignoreLock, () -> {}, progress);
+  }
+
+  /**
+   * As {@link #destroy(VmId, boolean, boolean, Progress)}.
+   *
+   * @param first done when nothing stands in the way any more and the guest cannot be started; when
+   *     it fails, the guest stays as it is
+   */
+  public void destroy(
+      VmId vmid,
+      boolean unreferenced,
+      boolean ignoreLock,
+      GuestRemoval.BeforeRemoval first,
+      Progress progress)
+      throws IOException, InterruptedException {
+    wiring.runtime.ownership.await(vmid, "VM " + vmid + " is not destroyed", false, progress);
+    wiring.lifecycle.guestRemoval.destroy(vmid, unreferenced, ignoreLock, first, progress);
+    wiring.runtime.bootQueue.settle(vmid);
+    wiring.replicating.replicaCleanup.afterDestroy(vmid, progress);
+  }
+
+  @Override
+  public void migrateOffline(
+      VmId vmid, NodeName target, MigrationOptions options, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    wiring.migration.offlineMigration.migrate(vmid, target, options, ignoreLock, progress);
+  }
+}

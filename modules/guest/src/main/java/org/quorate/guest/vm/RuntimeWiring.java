@@ -1,0 +1,94 @@
+package org.quorate.guest.vm;
+
+import java.nio.file.Path;
+import java.util.function.Predicate;
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.LockWaiters;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.Quorum;
+import org.quorate.guest.cleanup.ExitWatcher;
+import org.quorate.guest.cleanup.PostStopHooks;
+import org.quorate.guest.cleanup.RuntimeCleanup;
+import org.quorate.guest.files.PendingAllocations;
+import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MovedDisks;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.network.Taps;
+import org.quorate.guest.process.HostProbe;
+import org.quorate.guest.process.PciLending;
+import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.replication.replica.LocalReplicas;
+import org.quorate.guest.runtime.GuestFreeze;
+import org.quorate.guest.runtime.MisplacedGuests;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.model.VmId;
+import org.quorate.storage.node.Storages;
+
+/** Builds what every operation needs: configurations, locks, QEMU processes and their cleanup. */
+public final class RuntimeWiring {
+  public final GuestSettings settings;
+  public final Storages storages;
+  public final ConfigStore store;
+  public final Cluster cluster;
+  public final RunFiles runFiles;
+  public final GuestLocks locks;
+  public final Taps taps;
+  public final HostProbe probe;
+  public final LocalReplicas replicas;
+  public final LockWaiters lockWaiters;
+  public final GuestLocker locker;
+  public final QemuProcesses processes;
+  public final ActiveVolumes activeVolumes;
+  public final RuntimeCleanup cleanup;
+  public final BootQueue bootQueue;
+  public final MovedDisks movedDisks;
+  public final GuestLocks allocationLocks;
+  public final PendingAllocations allocations;
+  public final Marks marks;
+  public final Predicate<VmId> hasReplica;
+  public final Ownership ownership;
+  public final PciLending pci;
+  public final PostStopHooks postStops;
+  public final ExitWatcher exitWatcher;
+  public final GuestFreeze guestFreeze;
+  public final MisplacedGuests misplacedGuests;
+
+  RuntimeWiring(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      Cluster cluster,
+      Quorum quorum) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.cluster = cluster;
+    runFiles = new RunFiles(settings.run().toString());
+    locks = new GuestLocks(settings.locks());
+    taps = new Taps(settings.nodes().resolveSibling(""));
+    probe = HostProbe.of(settings.qemu());
+    replicas = new LocalReplicas(settings, store, storages);
+    lockWaiters = new LockWaiters();
+    locker = new GuestLocker(settings, locks, lockWaiters, replicas::takeOver);
+    processes = new QemuProcesses(settings, runFiles, store);
+    activeVolumes = new ActiveVolumes(store, storages, processes);
+    cleanup = new RuntimeCleanup(runFiles, taps, processes, activeVolumes);
+    bootQueue = new BootQueue(settings.run());
+    movedDisks = new MovedDisks(settings.moves());
+    allocationLocks = new GuestLocks(settings.locks().resolve("makings"));
+    allocations = new PendingAllocations(settings.moves());
+    marks = new Marks(runFiles);
+    hasReplica = replicas::has;
+    ownership = new Ownership(quorum);
+    pci = new PciLending(Path.of("/sys/bus/pci"));
+    postStops = new PostStopHooks(store, storages);
+    exitWatcher = new ExitWatcher(postStops, locker, processes, cleanup, marks);
+    guestFreeze = new GuestFreeze(settings, runFiles, processes);
+    misplacedGuests = new MisplacedGuests(store, processes, marks, ownership);
+  }
+}

@@ -1,0 +1,102 @@
+package org.quorate.guest.vm;
+
+import org.quorate.guest.disk.DiskMove;
+import org.quorate.guest.disk.Disks;
+import org.quorate.guest.disk.Reassignment;
+import org.quorate.guest.importing.DiskImport;
+import org.quorate.guest.importing.EfiImport;
+import org.quorate.guest.importing.ImportSources;
+import org.quorate.guest.snapshot.DiskSnapshots;
+import org.quorate.guest.volume.CdImages;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.guest.volume.ReceivedDisks;
+import org.quorate.guest.volume.SharedDiskCheck;
+import org.quorate.guest.volume.StrandedDisks;
+
+/** Builds the operations on the disks of VMs. */
+public final class VolumeWiring {
+  public final CdImages cdImages;
+  public final GuestDisks guestDisks;
+  public final DiskCopy diskCopy;
+  public final EfiImport efiImport;
+  public final ImportSources importSources;
+  public final SharedDiskCheck sharedDiskCheck;
+  public final Reassignment reassignment;
+  public final StrandedDisks strandedDisks;
+  public final NewDisks.Factory newDisksFactory;
+  public final DiskMove.Factory diskMoveFactory;
+  public final Disks disks;
+  public final DiskSnapshots diskSnapshots;
+  public final DiskImport diskImport;
+  public final ReceivedDisks receivedDisks;
+  public final PointInTimeDisks.Factory pointInTimeDisksFactory;
+
+  VolumeWiring(RuntimeWiring runtime) {
+    cdImages = new CdImages(runtime.store, runtime.storages, runtime.processes);
+    guestDisks = new GuestDisks(runtime.store, runtime.storages);
+    diskCopy = new DiskCopy(runtime.settings, runtime.storages, runtime.activeVolumes, guestDisks);
+    efiImport = new EfiImport(runtime.settings, diskCopy);
+    importSources =
+        new ImportSources(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.processes,
+            efiImport,
+            diskCopy,
+            guestDisks);
+    sharedDiskCheck = new SharedDiskCheck(runtime.settings, runtime.store, runtime.storages);
+    reassignment =
+        new Reassignment(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.locks,
+            runtime.locker,
+            runtime.processes);
+    strandedDisks =
+        new StrandedDisks(runtime.settings, runtime.store, runtime.storages, runtime.hasReplica);
+    newDisksFactory =
+        new NewDisks.Factory(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.allocationLocks,
+            runtime.allocations,
+            guestDisks,
+            strandedDisks);
+    diskMoveFactory =
+        new DiskMove.Factory(runtime.store, runtime.storages, runtime.processes, guestDisks);
+    disks =
+        new Disks(
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.processes,
+            reassignment,
+            runtime.activeVolumes,
+            diskCopy,
+            guestDisks,
+            newDisksFactory,
+            diskMoveFactory);
+    diskSnapshots =
+        new DiskSnapshots(runtime.store, runtime.storages, runtime.processes, guestDisks);
+    diskImport =
+        new DiskImport(
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.activeVolumes,
+            diskCopy,
+            guestDisks,
+            newDisksFactory);
+    receivedDisks = new ReceivedDisks(runtime.settings, runtime.storages);
+    pointInTimeDisksFactory =
+        new PointInTimeDisks.Factory(
+            runtime.settings, runtime.storages, runtime.processes, runtime.activeVolumes);
+  }
+}
