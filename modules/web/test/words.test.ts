@@ -24,8 +24,8 @@ const cluster = (quorate: number, ...online: number[]): StatusRow[] => [
 
 test('the verdict says how many nodes may fail', () => {
   const status = cluster(1, 1, 1, 1);
-  assert.equal(verdict({ status, capacity: { absorbs: 1, text: 'any 1 node may be lost' } }).sentence, 'All is well; any one node may fail.');
-  assert.equal(verdict({ status, capacity: { absorbs: 0, text: 'no node may be lost' } }).sentence, 'All runs, and no node may fail.');
+  assert.equal(verdict({ status, capacity: { absorbs: 1, text: 'the cluster tolerates 1 node failure' } }).sentence, 'All is well; any one node may fail.');
+  assert.equal(verdict({ status, capacity: { absorbs: 0, text: 'the cluster cannot tolerate a node failure' } }).sentence, 'All runs, and no node may fail.');
   assert.equal(plain(verdict({ status, capacity: { absorbs: 1, text: '' } }, 2).sentence), '2 things need attention; any one node may fail.');
   assert.equal(verdict({ status }).sentence, 'All is well.', 'while the capacity is being found out');
   assert.match(plain(verdict({ status, unprotected: 1 }).detail), /1 guest runs without HA and would stay off with its node\.$/);

@@ -30,7 +30,7 @@ const USUAL: Record<string, Step[]> = {
   'keep guests on certain nodes': ['High availability', 'Add a rule', ['Name', 'site-b'], 'web-01', ['What it does', 'best'], 'node1', 'Add'],
   'take a snapshot': ['db-primary', 'Take one', 'Take it'],
   'back a guest up now': ['mail', 'More', 'Back up…', 'Back up'],
-  'see why a guest is where it is': ['db-primary', /a running guest is not moved without a reason/],
+  'see why a guest is where it is': ['db-primary', /a running guest is not migrated without a reason/],
   'empty a node for maintenance': ['node2', 'Empty it for maintenance…', 'Empty it'],
   'reboot a node': ['node2', 'More', 'Reboot…', 'Reboot'],
   'disarm HA for an hour': ['High availability', 'Disarm it…', 'Disarm'],

@@ -27,7 +27,7 @@ export function evidence(at: number): Entry[] {
     entry('fence-agent-off', 1100, 'bmc1'),
     entry('read-back-off', 1350, 'bmc1: 1 of 2'),
     entry('read-back-off', 1560, 'bmc1: 2 of 2'),
-    entry('returned', 1140_000, 'member again; earlier evidence is void', 'node3'),
+    entry('returned', 1140_000, 'rejoined the cluster; earlier fencing evidence is discarded', 'node3'),
   ];
 }
 
@@ -213,7 +213,7 @@ export class Cluster {
       })),
       stranded: hit
         .filter(each => !restarts.includes(each))
-        .map(({ vmid, name, node, hastate }) => ({ sid: `vm:${vmid}`, name, from: node, ha: hastate ? 1 : 0, why: quorate ? `it is not under HA management: 'ha-manager add vm:${vmid}' changes that` : 'no quorum is left: nothing is started' })),
+        .map(({ vmid, name, node, hastate }) => ({ sid: `vm:${vmid}`, name, from: node, ha: hastate ? 1 : 0, why: quorate ? `it is not managed by HA: add it with 'ha-manager add vm:${vmid}'` : 'no quorum is left: nothing is started' })),
     };
   }
 }

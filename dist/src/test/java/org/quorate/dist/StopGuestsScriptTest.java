@@ -28,7 +28,7 @@ class StopGuestsScriptTest {
   @Test
   void aDaemonThatHangsIsGivenUp() throws Exception {
     assertThat(run("exec sleep 60")).isNotZero();
-    assertThat(directory.resolve("output")).content().contains("quorate-api does not answer");
+    assertThat(directory.resolve("output")).content().contains("quorate-api does not respond");
   }
 
   @Test

@@ -52,15 +52,15 @@ public record CephNode(
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "this cluster has no Ceph yet: 'pveceph init --network 10.0.3.0/24' begins"
-                        + " one, with the network for it"));
+                    "Ceph is not initialized on this cluster: run 'pveceph init --network 10.0.3.0/24'"
+                        + " with your Ceph network"));
   }
 
   /** Refuses a node without Ceph's programs. */
   void requireInstalled() {
     if (CephPackages.missing(root)) {
       throw new InvalidInput(
-          "Ceph's programs are not installed on node '" + node + "': run 'pveceph install' there");
+          "Ceph is not installed on node '" + node + "': run 'pveceph install' there");
     }
   }
 
@@ -69,7 +69,7 @@ public record CephNode(
     if (!Files.exists(adminKey())) {
       config();
       throw new InvalidInput(
-          "Ceph has no monitor yet: 'pveceph mon create' makes one on this node");
+          "Ceph has no monitor yet: create one on this node with 'pveceph mon create'");
     }
     List<String> argv = new java.util.ArrayList<>(List.of("ceph", "--conf"));
     argv.add(configFile().toString());
@@ -87,7 +87,8 @@ public record CephNode(
     try {
       return JsonMapper.shared().readTree(answer);
     } catch (JacksonException malformed) {
-      throw new IOException("'ceph " + String.join(" ", command) + "' gave no JSON", malformed);
+      throw new IOException(
+          "'ceph " + String.join(" ", command) + "' returned invalid JSON", malformed);
     }
   }
 

@@ -69,14 +69,16 @@ public final class CephPackages {
       throw new InvalidInput(
           "Ceph '"
               + Quoted.of(wanted.get())
-              + "' is not offered: "
-              + (installed ? "node '" + place.node() + "' has " : "this system's packages are ")
+              + "' is not available: "
+              + (installed
+                  ? "node '" + place.node() + "' has "
+                  : "the configured repositories provide ")
               + name
               + " ("
               + number(version)
-              + "), which 'pveceph install --version "
+              + "). Use 'pveceph install --version "
               + name
-              + "' takes");
+              + "'");
     }
     if (installed) {
       progress.line("Ceph " + name + " (" + number(version) + ") is installed");
@@ -107,8 +109,8 @@ public final class CephPackages {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "this system's packages have no Ceph: run 'apt-get update', or add Debian's"
-                        + " repository"));
+                    "the configured repositories have no Ceph packages: run 'apt-get update', or add"
+                        + " Debian's repository"));
   }
 
   private static String number(String version) {

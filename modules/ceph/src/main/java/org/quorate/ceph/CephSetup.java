@@ -40,13 +40,12 @@ public final class CephSetup {
   public void begin(Wish wish) throws IOException {
     place.requireInstalled();
     if (wish.minSize() > wish.size()) {
-      throw new InvalidInput(
-          "min_size " + wish.minSize() + " is more than the " + wish.size() + " copies of 'size'");
+      throw new InvalidInput("min_size " + wish.minSize() + " is greater than size " + wish.size());
     }
     for (String network : wish.network().stream().toList()) {
       if (CephNode.address(network).isEmpty()) {
         throw new InvalidInput(
-            "node '" + place.node() + "' has no address in " + network + ": give it one first");
+            "node '" + place.node() + "' has no address in " + network + ": configure one first");
       }
     }
     for (String network : wish.clusterNetwork().stream().toList()) {
@@ -86,7 +85,9 @@ public final class CephSetup {
     }
     if (Files.exists(own, LinkOption.NOFOLLOW_LINKS)) {
       throw new InvalidInput(
-          "'" + own + "' describes another Ceph: move it away if this node does not need it");
+          "'"
+              + own
+              + "' belongs to another Ceph cluster: remove or rename it if this node does not need it");
     }
     Files.createSymbolicLink(own, place.configFile());
   }
@@ -118,8 +119,7 @@ public final class CephSetup {
       throw new InvalidInput(
           "node '"
               + place.node()
-              + "' still takes part in Ceph, and its data would be lost: remove its daemons first,"
-              + " with "
+              + "' still has Ceph daemons, whose data would be lost: remove them first with "
               + String.join(", ", left));
     }
     for (String id : here) {
@@ -138,7 +138,8 @@ public final class CephSetup {
       place.shared().edit(before -> CephConfig.parse(""));
       Files.deleteIfExists(place.adminKey());
       Files.deleteIfExists(place.monitorKey());
-      progress.line("removed /etc/pve/ceph.conf and its keys: the cluster has no Ceph any more");
+      progress.line(
+          "removed /etc/pve/ceph.conf and its keys: Ceph is no longer configured on this cluster");
     }
   }
 }

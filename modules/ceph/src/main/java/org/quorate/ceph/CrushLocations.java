@@ -52,7 +52,7 @@ final class CrushLocations {
       place.ceph("osd", "crush", "add-bucket", host, "host");
     }
     place.ceph("osd", "crush", "move", host, BUCKET + "=" + site);
-    progress.line("Ceph places data on " + host + " as at site '" + site + "'");
+    progress.line("moved host " + host + " to site '" + site + "' in the CRUSH map");
   }
 
   private boolean hasBucket(String name) throws IOException {
@@ -69,7 +69,7 @@ final class CrushLocations {
     Optional<String> site = site();
     if (site.isPresent()) {
       place.ceph("mon", "set_location", id, BUCKET + "=" + site.get());
-      progress.line("monitor '" + id + "' stands at site '" + site.get() + "'");
+      progress.line("set the location of monitor '" + id + "' to site '" + site.get() + "'");
     }
   }
 }

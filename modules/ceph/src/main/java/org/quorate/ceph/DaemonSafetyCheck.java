@@ -80,11 +80,11 @@ public final class DaemonSafetyCheck {
     Optional<String> obstacle = obstacle(kind, ids, action);
     if (obstacle.isPresent()) {
       throw new InvalidInput(
-          (ids.size() == 1 ? kind.title() + " '" : kind.title() + "s '")
-              + String.join("', '", ids)
-              + "' cannot be missed now, and guests would wait for their disks: "
+          ((ids.size() == 1 ? kind.title() + " '" : kind.title() + "s '")
+                  + String.join("', '", ids))
+              + "' cannot be stopped now without blocking guest I/O: "
               + obstacle.get()
-              + ". See 'ceph -s', and try again when it is well");
+              + ". See 'ceph -s', and try again when Ceph is healthy");
     }
   }
 
@@ -109,7 +109,7 @@ public final class DaemonSafetyCheck {
       }
       return Optional.empty();
     } catch (IOException silent) {
-      return Optional.of("it does not answer: " + silent.getMessage());
+      return Optional.of("Ceph does not respond: " + silent.getMessage());
     }
   }
 }

@@ -36,7 +36,7 @@ public final class Daemons {
   Path data(DaemonType kind, String id) {
     if (!ID.matcher(id).matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(id) + "' cannot name a daemon: use letters and digits");
+          "'" + Quoted.of(id) + "' is not a valid daemon name: use letters and digits");
     }
     return directory(kind).resolve("ceph-" + id);
   }
@@ -62,7 +62,7 @@ public final class Daemons {
     Path data = data(kind, id);
     if (Files.exists(data)) {
       throw new InvalidInput(
-          "node '" + place.node() + "' has the " + kind.title() + " '" + id + "' already");
+          kind.title() + " '" + id + "' already exists on node '" + place.node() + "'");
     }
     Files.createDirectories(directory(kind));
     own(directory(kind));
@@ -211,7 +211,7 @@ public final class Daemons {
   public void destroy(DaemonType kind, String id, Progress progress) throws IOException {
     if (!Files.exists(data(kind, id))) {
       throw new InvalidInput(
-          "node '" + place.node() + "' has no " + kind.title() + " '" + Quoted.of(id) + "'");
+          kind.title() + " '" + Quoted.of(id) + "' does not exist on node '" + place.node() + "'");
     }
     stop(kind, id);
     place.ceph("auth", "del", kind.word() + "." + id);

@@ -50,7 +50,8 @@ public final class ErasurePools {
       PropertyString all = PropertyString.parse(text, "k");
       for (String key : all.asMap().keySet()) {
         if (!List.of("k", "m", "failure-domain", "device-class", "profile").contains(key)) {
-          throw new InvalidInput("erasure-coding has no '" + key + "': use k=4,m=2");
+          throw new InvalidInput(
+              "unknown erasure-coding option '" + key + "': use for example k=4,m=2");
         }
       }
       Optional<String> profile = word(all, "profile");
@@ -67,7 +68,13 @@ public final class ErasurePools {
       int number = text.matches("[0-9]{1,2}") ? Integer.parseInt(text) : 0;
       if (number < least || number > MOST) {
         throw new InvalidInput(
-            "erasure-coding needs '" + key + "' from " + least + " to " + MOST + ": k=4,m=2");
+            "erasure-coding requires '"
+                + key
+                + "' between "
+                + least
+                + " and "
+                + MOST
+                + ", for example k=4,m=2");
       }
       return number;
     }
@@ -75,7 +82,7 @@ public final class ErasurePools {
     private static Optional<String> word(PropertyString all, String key) {
       Optional<String> word = all.get(key);
       if (word.isPresent() && !word.get().matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,79}")) {
-        throw new InvalidInput("erasure-coding: '" + key + "' is a name of letters and digits");
+        throw new InvalidInput("erasure-coding: '" + key + "' must consist of letters and digits");
       }
       return word;
     }
@@ -108,9 +115,9 @@ public final class ErasurePools {
               + code.checks()
               + " needs OSDs on "
               + (code.parts() + code.checks())
-              + " hosts, and there are on "
+              + " hosts, found "
               + hosts
-              + ": make more with 'pveceph osd create', or use smaller numbers");
+              + ": create more with 'pveceph osd create', or use smaller values");
     }
     Map<String, String> copied = new LinkedHashMap<>(settings);
     Map<String, String> cut = new LinkedHashMap<>(settings);
@@ -133,7 +140,7 @@ public final class ErasurePools {
         undo(name, code);
       }
     }
-    progress.line("made pool '" + data(name) + "' of parts");
+    progress.line("created erasure-coded pool '" + data(name) + "'");
   }
 
   private void undo(String name, Code code) throws IOException {
@@ -173,7 +180,7 @@ public final class ErasurePools {
     }
     for (JsonNode other : place.json("osd", "pool", "ls", "detail")) {
       if (other.path("erasure_code_profile").asString("").equals(profile)) {
-        progress.line("profile '" + profile + "' stays: another pool has it, too");
+        progress.line("keeping profile '" + profile + "': another pool uses it");
         return;
       }
     }

@@ -23,12 +23,12 @@ public final class FileSystems {
    */
   public void create(String name, int groups, Progress progress) throws IOException {
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,99}")) {
-      throw new InvalidInput("'" + Quoted.of(name) + "' cannot name a file system");
+      throw new InvalidInput("'" + Quoted.of(name) + "' is not a valid file system name");
     }
     JsonNode map = place.json("fs", "dump");
     if (map.path("standbys").isEmpty()) {
       throw new InvalidInput(
-          "there is no metadata server for it: make one with 'pveceph mds create'");
+          "no metadata server is available: create one with 'pveceph mds create'");
     }
     Pools pools = new Pools(place);
     List<String> made = new ArrayList<>();
@@ -51,7 +51,7 @@ public final class FileSystems {
         }
       }
     }
-    progress.line("made file system '" + name + "'");
+    progress.line("created file system '" + name + "'");
   }
 
   /** Has metadata servers that stand by follow the active ones of all file systems. */
@@ -60,12 +60,12 @@ public final class FileSystems {
     for (JsonNode one : all) {
       String name = one.path("name").asString("");
       place.ceph("fs", "set", name, "allow_standby_replay", "true");
-      progress.line("servers that stand by follow the active one of '" + name + "'");
+      progress.line("enabled standby-replay for file system '" + name + "'");
     }
     if (all.isEmpty()) {
       progress.line(
-          "there is no file system to follow yet: 'ceph fs set NAME allow_standby_replay true'"
-              + " when there is");
+          "no file system exists yet: after creating one, run 'ceph fs set NAME"
+              + " allow_standby_replay true'");
     }
   }
 
@@ -90,6 +90,6 @@ public final class FileSystems {
         return;
       }
     }
-    throw new InvalidInput("there is no file system '" + Quoted.of(name) + "'");
+    throw new InvalidInput("file system '" + Quoted.of(name) + "' does not exist");
   }
 }

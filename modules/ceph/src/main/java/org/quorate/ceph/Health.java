@@ -20,90 +20,89 @@ public record Health(String code, boolean severe, String summary, String remedy)
       Map.ofEntries(
           Map.entry(
               "OSD_DOWN",
-              "'ceph osd tree' names it; start it on its node with 'pveceph start', and replace its"
-                  + " disk if it does not stay up."),
+              "Find the OSD with 'ceph osd tree' and start it on its node with 'pveceph start'."
+                  + " Replace its disk if it does not stay up."),
           Map.entry(
               "OSD_HOST_DOWN",
-              "A host with OSDs is away: see that it runs and reaches the others."),
+              "A host with OSDs is down: check that it is running and can reach the other nodes."),
           Map.entry(
               "OSD_NEARFULL",
-              "Remove what is not needed, or add a disk with 'pveceph osd create', before it is"
-                  + " full and nothing can be written."),
+              "Delete unused data, or add a disk with 'pveceph osd create', before the OSD is full"
+                  + " and writes are blocked."),
           Map.entry(
               "OSD_BACKFILLFULL",
-              "Copies cannot be made there any more: add a disk with 'pveceph osd create'."),
+              "The OSD is too full for backfill: add a disk with 'pveceph osd create'."),
           Map.entry(
               "OSD_FULL",
-              "Nothing can be written: add a disk with 'pveceph osd create', or remove what is not"
-                  + " needed."),
+              "Writes are blocked: add a disk with 'pveceph osd create', or delete unused data."),
           Map.entry(
-              "POOL_NEARFULL", "Remove disks that are not needed, or add OSDs before it is full."),
-          Map.entry("POOL_FULL", "Remove disks that are not needed, or add OSDs."),
+              "POOL_NEARFULL", "Remove unused disk images, or add OSDs before the pool is full."),
+          Map.entry("POOL_FULL", "Remove unused disk images, or add OSDs."),
           Map.entry(
               "PG_AVAILABILITY",
-              "Guests wait for some of their data: bring OSDs that are down back, see 'ceph osd"
-                  + " tree'."),
+              "Guest I/O to some data is blocked: restart the OSDs that are down, see 'ceph osd tree'."),
           Map.entry(
               "PG_DEGRADED",
-              "Some data has fewer copies than it should: Ceph makes them by itself if there are"
-                  + " OSDs on hosts enough. Restart no other node before."),
-          Map.entry("PG_RECOVERY_FULL", "Copies cannot be made for want of room: add an OSD."),
+              "Some data has too few replicas. Ceph recovers automatically if enough hosts have"
+                  + " OSDs. Do not restart another node until then."),
+          Map.entry("PG_RECOVERY_FULL", "Recovery is blocked by a lack of free space: add an OSD."),
           Map.entry(
               "PG_DAMAGED",
-              "Copies differ: 'ceph health detail' names the placement group for 'ceph pg"
-                  + " repair'."),
+              "Replicas are inconsistent: find the placement group with 'ceph health detail' and"
+                  + " run 'ceph pg repair'."),
           Map.entry(
               "OSD_SCRUB_ERRORS",
-              "Copies differ: 'ceph health detail' names the placement group for 'ceph pg"
-                  + " repair'."),
+              "Replicas are inconsistent: find the placement group with 'ceph health detail' and"
+                  + " run 'ceph pg repair'."),
           Map.entry(
               "SLOW_OPS",
-              "An OSD answers slowly: look at its disk (smartctl) and network, and take it out with"
-                  + " 'pveceph osd out' if it stays so."),
+              "An OSD responds slowly: check its disk (smartctl) and network, and mark it out with"
+                  + " 'pveceph osd out' if this persists."),
           Map.entry(
               "OSD_SLOW_PING_TIME_BACK",
-              "OSDs hear late from each other: look at the network between them."),
+              "OSD heartbeats are slow: check the network between the OSDs."),
           Map.entry(
-              "OSD_SLOW_PING_TIME_FRONT",
-              "OSDs hear late from each other: look at Ceph's public network."),
+              "OSD_SLOW_PING_TIME_FRONT", "OSD heartbeats are slow: check Ceph's public network."),
           Map.entry(
               "MON_DOWN",
-              "Start it on its node with 'pveceph start --service mon'; without a majority of"
-                  + " monitors every guest's disk stops."),
+              "Start the monitor on its node with 'pveceph start --service mon'. Without a monitor"
+                  + " quorum, all guest disk I/O stops."),
           Map.entry(
               "MON_CLOCK_SKEW",
-              "Clocks differ: see that each node runs chrony or another NTP client."),
+              "Clock skew: check that each node runs chrony or another NTP client."),
           Map.entry(
-              "MON_DISK_LOW", "Make room below /var/lib/ceph/mon on that node; at 5 % it ends."),
-          Map.entry("MON_DISK_CRIT", "Make room below /var/lib/ceph/mon on that node now."),
-          Map.entry("MGR_DOWN", "Make a manager with 'pveceph mgr create'."),
+              "MON_DISK_LOW",
+              "Free up space under /var/lib/ceph/mon on that node; the monitor shuts down at 5 % free."),
+          Map.entry("MON_DISK_CRIT", "Free up space under /var/lib/ceph/mon on that node now."),
+          Map.entry("MGR_DOWN", "Create a manager with 'pveceph mgr create'."),
           Map.entry(
               "OSDMAP_FLAGS",
-              "Somebody set it: take it away with 'ceph osd unset FLAG' when done."),
+              "The flag was set manually: clear it with 'ceph osd unset FLAG' when it is no longer needed."),
           Map.entry(
               "TOO_FEW_OSDS",
-              "Pools want copies on more OSDs than there are: add one with 'pveceph osd create'."),
+              "Pools need more OSDs for their replicas than exist: add one with 'pveceph osd create'."),
           Map.entry(
               "POOL_NO_REDUNDANCY",
-              "One lost disk loses its data: 'pveceph pool set NAME --size 3'."),
+              "A single disk failure loses data in this pool: run 'pveceph pool set NAME --size 3'."),
           Map.entry(
               "POOL_APP_NOT_ENABLED",
-              "'pveceph pool set NAME --application rbd' says what it is for."),
+              "Set the pool's application with 'pveceph pool set NAME --application rbd'."),
           Map.entry(
               "DEGRADED_STRETCH_MODE",
-              "A site is away, and the other one goes on with its own copies: bring its nodes back,"
-                  + " and what they lack is copied."),
+              "A site is down, and the other site continues with its own replicas. Bring its nodes"
+                  + " back online; Ceph then recovers the missing data."),
           Map.entry(
               "RECOVERING_STRETCH_MODE",
-              "A site is back and gets what it lacks: restart no node before that is done."),
+              "A site is back online and recovering: do not restart any node until recovery is complete."),
           Map.entry(
               "UNEVEN_WEIGHTS_STRETCH_MODE",
-              "Both sites hold the same: disks that only one has are of no use for Ceph."),
-          Map.entry("MDS_ALL_DOWN", "Make a metadata server with 'pveceph mds create'."),
+              "Both sites store the same data, so Ceph cannot use capacity that only one site has."),
+          Map.entry("MDS_ALL_DOWN", "Create a metadata server with 'pveceph mds create'."),
           Map.entry(
-              "RECENT_CRASH", "'ceph crash ls' tells of it, 'ceph crash archive-all' ends this."));
+              "RECENT_CRASH",
+              "List the crashes with 'ceph crash ls', and clear this warning with 'ceph crash archive-all'."));
 
-  private static final String OTHER = "'ceph health detail' says more.";
+  private static final String OTHER = "See 'ceph health detail'.";
 
   /**
    * Reads Ceph's checks, the severe ones first.

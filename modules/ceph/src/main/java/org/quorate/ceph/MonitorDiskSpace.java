@@ -25,9 +25,9 @@ record MonitorDiskSpace(Path directory, long freeBytes, long allBytes) {
               + directory
               + "' has "
               + percent
-              + " % free, and a monitor ends itself at "
+              + " % free, and a monitor shuts down at "
               + CRITICAL_PERCENT
-              + " %: make room first");
+              + " %: free up space first");
     }
   }
 }

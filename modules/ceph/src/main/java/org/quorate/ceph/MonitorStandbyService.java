@@ -61,11 +61,11 @@ public final class MonitorStandbyService implements AutoCloseable {
             look(id);
           }
         } catch (IOException failed) {
-          LOG.debug("this node's Ceph monitor is not looked after now", failed);
+          LOG.debug("cannot check this node's Ceph monitor", failed);
         }
       }
     } catch (InterruptedException closed) {
-      LOG.debug("no longer looking after Ceph's monitors");
+      LOG.debug("stopped supervising the Ceph monitors");
     }
   }
 
@@ -80,14 +80,14 @@ public final class MonitorStandbyService implements AutoCloseable {
         Files.writeString(mark, "");
         daemons.systemctl("stop", Daemons.unit(DaemonType.MONITOR, id));
         LOG.warn(
-            "stopped Ceph's monitor '{}': the sites do not see each other, and Ceph goes on where the"
-                + " cluster has quorum. It starts again when this node has that",
+            "stopped Ceph monitor '{}': the sites cannot reach each other, and Ceph continues on"
+                + " the site that has cluster quorum. The monitor is restarted when this node regains quorum",
             id);
       }
       case START -> {
         daemons.systemctl("start", Daemons.unit(DaemonType.MONITOR, id));
         Files.delete(mark);
-        LOG.info("started Ceph's monitor '{}' again", id);
+        LOG.info("restarted Ceph monitor '{}'", id);
       }
     }
   }
@@ -113,7 +113,7 @@ public final class MonitorStandbyService implements AutoCloseable {
       }
       int length = read(channel, Integer.BYTES).getInt();
       if (length < 0 || length > MAX_ANSWER_BYTES) {
-        throw new IOException("'" + socket + "' gave no answer");
+        throw new IOException("'" + socket + "' did not respond");
       }
       return StandardCharsets.UTF_8.decode(read(channel, length)).toString();
     }
@@ -123,7 +123,7 @@ public final class MonitorStandbyService implements AutoCloseable {
     ByteBuffer buffer = ByteBuffer.allocate(length);
     while (buffer.hasRemaining()) {
       if (channel.read(buffer) < 0) {
-        throw new IOException("Ceph's monitor closed its socket");
+        throw new IOException("the Ceph monitor closed its socket");
       }
     }
     return buffer.flip();

@@ -86,7 +86,7 @@ public final class Monitors {
     Optional<String> network = config.global("public_network");
     if (network.isEmpty()) {
       throw new InvalidInput(
-          "ceph.conf names no public_network: say where the monitor is with --mon-address");
+          "public_network is not set in ceph.conf: specify the monitor's address with --mon-address");
     }
     return CephNode.address(network.get())
         .orElseThrow(
@@ -96,7 +96,7 @@ public final class Monitors {
                         + place.node()
                         + "' has no address in Ceph's network "
                         + network.get()
-                        + ": give it one, or --mon-address"));
+                        + ": configure one, or use --mon-address"));
   }
 
   private static List<String> hosts(CephConfig config) {
@@ -109,7 +109,8 @@ public final class Monitors {
   private static CephConfig with(
       CephConfig before, String id, String address, AtomicBoolean first) {
     if (before.sections().contains(section(id))) {
-      throw new InvalidInput("another node has the monitor '" + id + "': use --monid with another");
+      throw new InvalidInput(
+          "monitor '" + id + "' already exists on another node: choose another ID with --monid");
     }
     List<String> hosts = new ArrayList<>(hosts(before));
     first.set(hosts.isEmpty());
@@ -212,9 +213,9 @@ public final class Monitors {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        "Ceph is stretched over two sites, and node '"
+                        "Ceph is in stretch mode, but node '"
                             + place.node()
-                            + "' stands at none: 'ha-manager site set' names it"));
+                            + "' belongs to no site: assign it with 'ha-manager site set'"));
     for (JsonNode known : place.json("mon", "dump").path("mons")) {
       if (known.path("name").asString("").equals(id)) {
         return id;
@@ -255,8 +256,7 @@ public final class Monitors {
           throw new IOException(
               "monitor '"
                   + id
-                  + "' runs and is not in the quorum yet: see 'ceph -s' and"
-                  + " /var/log/ceph/ceph-mon."
+                  + "' is running but not in the quorum yet: see 'ceph -s' and /var/log/ceph/ceph-mon."
                   + id
                   + ".log");
         });
@@ -267,7 +267,7 @@ public final class Monitors {
       return place.json("quorum_status").path("quorum_names");
     } catch (IOException silent) {
       throw new IOException(
-          "monitor '%s' was started and Ceph does not answer (%s): see 'systemctl status %s'"
+          "monitor '%s' was started, but Ceph does not respond (%s): see 'systemctl status %s'"
               .formatted(id, silent.getMessage(), Daemons.unit(DaemonType.MONITOR, id)),
           silent);
     }
@@ -280,10 +280,10 @@ public final class Monitors {
     }
     if (hosts(place.config()).size() < 2) {
       throw new InvalidInput(
-          "'"
+          "cannot remove '"
               + id
-              + "' is the last monitor, without which all data is lost: 'pveceph purge' ends"
-              + " Ceph for good");
+              + "': it is the last monitor, and all data would be lost. To remove Ceph permanently,"
+              + " use 'pveceph purge'");
     }
     new DaemonSafetyCheck(place).require(DaemonType.MONITOR, id, DaemonSafetyCheck.Action.DESTROY);
     place.ceph("mon", "remove", id);

@@ -16,15 +16,16 @@ public final class OsdFlags {
   static {
     FLAGS.put("nobackfill", "Backfilling of PGs is suspended.");
     FLAGS.put("nodeep-scrub", "Deep scrubbing is disabled.");
-    FLAGS.put("nodown", "Reports of failed OSDs are ignored.");
-    FLAGS.put("noin", "OSDs that were taken out stay out when they start.");
-    FLAGS.put("noout", "OSDs that are down stay in: nothing is copied elsewhere.");
-    FLAGS.put("norebalance", "Data is not moved to balance it.");
+    FLAGS.put("nodown", "OSD failure reports are ignored.");
+    FLAGS.put("noin", "OSDs that were marked out are not marked in when they start.");
+    FLAGS.put(
+        "noout", "OSDs that are down are not marked out, so their data is not re-replicated.");
+    FLAGS.put("norebalance", "Rebalancing is suspended.");
     FLAGS.put("norecover", "Recovery of PGs is suspended.");
     FLAGS.put("noscrub", "Scrubbing is disabled.");
     FLAGS.put("notieragent", "Cache tiering is suspended.");
-    FLAGS.put("noup", "OSDs that start are not taken as up.");
-    FLAGS.put("pause", "Nothing is read or written.");
+    FLAGS.put("noup", "OSDs that start are not marked up.");
+    FLAGS.put("pause", "All reads and writes are paused.");
   }
 
   private final CephNode place;
@@ -58,7 +59,7 @@ public final class OsdFlags {
     for (Map.Entry<String, Boolean> one : wanted.entrySet()) {
       if (before.contains(one.getKey()) != one.getValue()) {
         change(one.getKey(), one.getValue());
-        log.line((one.getValue() ? "set " : "took away ") + one.getKey());
+        log.line((one.getValue() ? "set " : "unset ") + one.getKey());
       }
     }
   }

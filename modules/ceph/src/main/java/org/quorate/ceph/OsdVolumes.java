@@ -36,7 +36,7 @@ public final class OsdVolumes {
     try {
       report = JsonMapper.shared().readTree(answer);
     } catch (JacksonException malformed) {
-      throw new IOException("'lvs' gave no JSON", malformed);
+      throw new IOException("'lvs' returned invalid JSON", malformed);
     }
     for (JsonNode volume : report.path("report").path(0).path("lv")) {
       List<String> tags = Arrays.asList(volume.path("lv_tags").asString("").split(",", -1));
@@ -59,6 +59,6 @@ public final class OsdVolumes {
             + place.node()
             + "': 'pveceph osd details "
             + osd
-            + "' tells what it is on");
+            + "' shows its devices");
   }
 }

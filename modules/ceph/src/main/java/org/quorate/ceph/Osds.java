@@ -59,7 +59,7 @@ public final class Osds {
   public void create(Wish wish, Progress progress) throws IOException {
     if (wish.count() > 1 && (wish.database().isPresent() || wish.log().isPresent())) {
       throw new InvalidInput(
-          "OSDs that share a disk have their databases on it: leave 'db_dev' and 'wal_dev' out");
+          "OSDs that share a disk keep their DB and WAL on it: omit 'db_dev' and 'wal_dev'");
     }
     place.requireInstalled();
     place.config();
@@ -76,11 +76,13 @@ public final class Osds {
   private static Path disk(String name) throws IOException {
     if (!name.matches("/[^\\p{Cntrl}]+") || !Files.exists(Path.of(name))) {
       throw new InvalidInput(
-          "'" + Quoted.of(name) + "' is no disk of this node: use /dev/sdb, see 'lsblk'");
+          "'"
+              + Quoted.of(name)
+              + "' is not a disk of this node: use a device such as /dev/sdb, see 'lsblk'");
     }
     Path real = Path.of(name).toRealPath();
     if (Files.isDirectory(real)) {
-      throw new InvalidInput("'" + Quoted.of(name) + "' is a directory: name a disk");
+      throw new InvalidInput("'" + Quoted.of(name) + "' is a directory: specify a disk");
     }
     return real;
   }
@@ -116,16 +118,16 @@ public final class Osds {
       argv.add("--dmcrypt");
     }
     progress.line(
-        "making "
+        "creating "
             + (wish.count() > 1 ? wish.count() + " OSDs" : "an OSD")
-            + " of '"
+            + " on '"
             + device
             + "'");
     List<String> before = daemons.ids(DaemonType.OSD);
     place.programs().runToEnd(argv);
     for (String id : daemons.ids(DaemonType.OSD)) {
       if (!before.contains(id)) {
-        progress.line("made osd." + id + " of '" + device + "'");
+        progress.line("created osd." + id + " on '" + device + "'");
       }
     }
   }
@@ -133,7 +135,7 @@ public final class Osds {
   private void onFile(Wish wish, Path file, Progress progress) throws IOException {
     requireEmpty(file, SMALLEST_BYTES);
     if (wish.encrypted() || wish.count() > 1) {
-      throw new InvalidInput("an OSD on a file has it alone and not encrypted: use a disk");
+      throw new InvalidInput("a file-backed OSD cannot share its file or be encrypted: use a disk");
     }
     UUID uuid = UUID.randomUUID();
     String secret = place.programs().run(List.of("ceph-authtool", "--gen-print-key")).strip();
@@ -177,7 +179,7 @@ public final class Osds {
         place.ceph("osd", "purge-new", id, "--yes-i-really-mean-it");
       }
     }
-    progress.line("made osd." + id + " of '" + wish.device() + "'");
+    progress.line("created osd." + id + " on '" + wish.device() + "'");
   }
 
   private static void requireEmpty(Path file, long smallest) throws IOException {
@@ -191,8 +193,7 @@ public final class Osds {
           throw new InvalidInput(
               "'"
                   + file
-                  + "' has data on it: 'wipefs --all' and 'truncate' empty it if it is not"
-                  + " needed");
+                  + "' contains data: if it is not needed, erase it with 'wipefs --all' and 'truncate'");
         }
       }
     }
@@ -202,7 +203,7 @@ public final class Osds {
   private void requireOwn(int id) throws IOException {
     if (!daemons.ids(DaemonType.OSD).contains(Integer.toString(id))) {
       throw new InvalidInput(
-          "node '" + place.node() + "' has no osd." + id + ": 'ceph osd tree' names its node");
+          "osd." + id + " is not on node '" + place.node() + "': 'ceph osd tree' shows its node");
     }
   }
 
@@ -218,9 +219,9 @@ public final class Osds {
       throw new InvalidInput(
           "osd."
               + id
-              + " still holds data: 'pveceph osd out "
+              + " still holds data: run 'pveceph osd out "
               + id
-              + "' lets Ceph copy it elsewhere first, see 'ceph -s'");
+              + "' first and wait for Ceph to rebalance, see 'ceph -s'");
     }
     new DaemonSafetyCheck(place).require(DaemonType.OSD, name, DaemonSafetyCheck.Action.DESTROY);
     Path block = daemons.data(DaemonType.OSD, name).resolve("block");
@@ -248,7 +249,7 @@ public final class Osds {
         return osd;
       }
     }
-    throw new InvalidInput("there is no osd." + id + ": 'ceph osd tree' names them");
+    throw new InvalidInput("osd." + id + " does not exist: see 'ceph osd tree'");
   }
 
   /** Lets Ceph place data on it again. */
@@ -266,7 +267,7 @@ public final class Osds {
     state(id);
     Optional<String> why = ReplicaCheck.of(place).without(Set.of(id));
     if (why.isPresent()) {
-      throw new InvalidInput("osd." + id + " cannot be taken out: " + why.get());
+      throw new InvalidInput("cannot mark osd." + id + " out: " + why.get());
     }
     place.ceph("osd", "out", "osd." + id);
   }

@@ -50,7 +50,7 @@ record PoolContent(CephNode place, String pool) {
     }
     if (content.isPresent()) {
       throw new InvalidInput(
-          "pool '%s' holds %s: move them away, or lose them with --force 1"
+          "pool '%s' contains %s: move the data to another storage, or destroy it with --force 1"
               .formatted(pool, content.get()));
     }
   }

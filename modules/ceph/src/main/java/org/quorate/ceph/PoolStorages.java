@@ -88,7 +88,7 @@ public final class PoolStorages {
   public void requireFree(String storage) throws IOException {
     new StorageId(storage);
     if (storages.read().section(storage).isPresent()) {
-      throw new InvalidInput("storage '" + storage + "' is defined already: leave it out");
+      throw new InvalidInput("storage '" + storage + "' already exists: omit this option");
     }
   }
 

@@ -39,7 +39,7 @@ public final class Pools {
   private static String checked(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(name) + "' cannot name a pool: use letters, digits and '._+-'");
+          "'" + Quoted.of(name) + "' is not a valid pool name: use letters, digits and '._+-'");
     }
     return name;
   }
@@ -56,11 +56,11 @@ public final class Pools {
     int size = usual(settings, "size", 3);
     int minSize = usual(settings, "min_size", Math.min(size, 2));
     if (minSize > size) {
-      throw new InvalidInput("min_size " + minSize + " is more than the " + size + " copies");
+      throw new InvalidInput("min_size " + minSize + " is greater than size " + size);
     }
     ReplicaCheck copies = ReplicaCheck.settled(place, size, progress);
     if (copies.pools().stream().anyMatch(pool -> pool.name().equals(name))) {
-      throw new InvalidInput("pool '" + name + "' exists already");
+      throw new InvalidInput("pool '" + name + "' already exists");
     }
     Optional<String> kind = Optional.ofNullable(settings.get(KIND));
     long hosts = kind.map(copies::on).orElse(copies).hosts();
@@ -72,18 +72,20 @@ public final class Pools {
               + kind.map(one -> "of class '" + Quoted.of(one) + "' ").orElse("")
               + "on "
               + minSize
-              + " hosts to be written, and there are on "
+              + " hosts to accept writes, found "
               + hosts
-              + ": make more with 'pveceph osd create'");
+              + ": create more with 'pveceph osd create'");
     }
     boolean sites = settings.get("crush_rule") == null && new SiteRule(place).fits();
     if (kind.isPresent() && (sites || settings.containsKey("crush_rule"))) {
       throw new InvalidInput(
           "'"
               + KIND
-              + "' does not go with "
-              + (sites ? "two sites, which hold the same" : "'crush_rule', which says it all")
-              + ": leave it out");
+              + "' cannot be combined with "
+              + (sites
+                  ? "a pool that spans two sites"
+                  : "'crush_rule', which already selects the OSDs")
+              + ": omit it");
     }
     if (sites && size == SiteRule.COPIES) {
       new SiteRule(place).make();
@@ -108,15 +110,15 @@ public final class Pools {
         delete(name);
       }
     }
-    progress.line("made pool '" + name + "' of " + size + " copies");
+    progress.line("created pool '" + name + "' with " + size + " replicas");
     if (sites) {
       progress.line(
           size == SiteRule.COPIES
-              ? "two copies lie on each site"
-              : "all its copies may lie on one site: '--size 4 --min_size 2' has two on each");
+              ? "each site stores two replicas"
+              : "all its replicas may be stored on one site: use '--size 4 --min_size 2' for two on each site");
     }
     if (hosts < size) {
-      progress.line("hosts with OSDs: " + hosts + "; a copy is missing until there are " + size);
+      progress.line("hosts with OSDs: " + hosts + "; the pool is degraded until there are " + size);
     }
   }
 
@@ -154,12 +156,11 @@ public final class Pools {
       throw new InvalidInput(
           "pool '"
               + name
-              + "' would have "
+              + "' would have size "
               + size
-              + " copies and need "
+              + ", which is less than min_size "
               + minSize
-              + " to be"
-              + " written: change both 'size' and 'min_size'");
+              + ": change both 'size' and 'min_size'");
     }
     if (settings.containsKey("min_size")) {
       long hosts = ReplicaCheck.of(place).hosts();
@@ -167,9 +168,9 @@ public final class Pools {
         throw new InvalidInput(
             "pool '"
                 + name
-                + "' could not be written any more: it would need "
+                + "' would block writes: it would need "
                 + minSize
-                + " copies, and hosts with OSDs are "
+                + " replicas, but the number of hosts with OSDs is "
                 + hosts);
       }
     }
@@ -211,8 +212,7 @@ public final class Pools {
         return pool;
       }
     }
-    throw new InvalidInput(
-        "there is no pool '" + Quoted.of(name) + "': 'pveceph pool ls' names them");
+    throw new InvalidInput("pool '" + Quoted.of(name) + "' does not exist: see 'pveceph pool ls'");
   }
 
   /**

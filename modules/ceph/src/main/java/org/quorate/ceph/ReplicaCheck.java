@@ -46,9 +46,7 @@ record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
         () -> of(place),
         now -> {
           long starting = now.hosts() < hosts ? starting(place.json("osd", "dump")) : 0;
-          return starting == 0
-              ? Optional.empty()
-              : Optional.of(starting + " OSDs that were just made");
+          return starting == 0 ? Optional.empty() : Optional.of(starting + " newly created OSDs");
         },
         progress);
   }
@@ -126,7 +124,8 @@ record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
                     + pool.name()
                     + "' needs "
                     + pool.minSize()
-                    + " copies on hosts of their own to be written, and OSDs would be left on "
+                    + " replicas on separate hosts to accept writes (min_size), but the number of hosts"
+                    + " with OSDs would drop to "
                     + hosts
                     + ". Add an OSD on another host first");
   }

@@ -69,7 +69,7 @@ public final class Services {
     Matcher m = NAME.matcher(name);
     if (!m.matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(service) + "' is no service of Ceph's: use ceph.target, osd or osd.3");
+          "'" + Quoted.of(service) + "' is not a Ceph service: use ceph.target, osd or osd.3");
     }
     List<Unit> units = new ArrayList<>();
     for (DaemonType kind : DaemonType.values()) {

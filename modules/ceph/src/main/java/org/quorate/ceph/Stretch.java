@@ -60,12 +60,12 @@ public final class Stretch {
     StretchState facts = settled(sites, progress);
     StretchPlan plan = StretchPlan.of(facts, sites);
     if (plan.enabled()) {
-      progress.line("stretch mode is on already");
+      progress.line("stretch mode is already enabled");
       return;
     }
     if (!plan.obstacles().isEmpty()) {
       throw new InvalidInput(
-          "Ceph cannot be stretched over two sites yet: " + String.join("; ", plan.obstacles()));
+          "cannot enable stretch mode yet: " + String.join("; ", plan.obstacles()));
     }
     plan.steps().forEach(progress::line);
     String tiebreaker = plan.tiebreaker().orElseThrow();
@@ -95,6 +95,6 @@ public final class Stretch {
                 before
                     .withGlobal("osd_pool_default_size", Integer.toString(SiteRule.COPIES))
                     .withGlobal("osd_pool_default_min_size", "2"));
-    progress.line("stretch mode is on: see 'pveceph status'");
+    progress.line("stretch mode is enabled: see 'pveceph status'");
   }
 }

@@ -48,10 +48,9 @@ public record StretchPlan(
       osds(facts, sites, obstacles);
     } else {
       obstacles.add(
-          "stretch mode is for two sites, and "
+          "stretch mode needs exactly two sites, found "
               + sites.all().size()
-              + " are known: 'ha-manager site add east --nodes node1,node2,node3' names one with"
-              + " its nodes");
+              + ": define a site with 'ha-manager site add east --nodes node1,node2,node3'");
     }
     pools(facts, obstacles);
     List<String> steps =
@@ -76,13 +75,13 @@ public record StretchPlan(
     }
     if (away.isEmpty()) {
       obstacles.add(
-          "no monitor stands away from both sites, to decide when they do not see each other:"
-              + " 'pveceph stretch tiebreaker ADDRESS' makes one on the witness");
+          "there is no tiebreaker monitor outside the two sites: create one on a third host"
+              + " with 'pveceph stretch tiebreaker ADDRESS'");
     } else if (away.size() > 1) {
       obstacles.add(
-          "one monitor decides between the sites, and '"
+          "only one monitor can be the tiebreaker, but '"
               + String.join("', '", away)
-              + "' stand at none: 'ha-manager site set' names the site of a node");
+              + "' belong to no site: assign their nodes with 'ha-manager site set'");
     }
     int all = facts.monitors().size();
     for (String site : sites.all().keySet()) {
@@ -92,16 +91,16 @@ public record StretchPlan(
               .count();
       if (here == 0) {
         obstacles.add(
-            "site '" + site + "' has no monitor: 'pveceph mon create' on two nodes there");
+            "site '" + site + "' has no monitor: run 'pveceph mon create' on two of its nodes");
       } else if ((all - here) * 2 <= all) {
         obstacles.add(
             "without site '"
                 + site
-                + "' there would be "
+                + "', "
                 + (all - here)
                 + " of "
                 + all
-                + " monitors, which is no majority: have as many on each site");
+                + " monitors would remain, which is not a quorum: use the same number on each site");
       }
     }
   }
@@ -118,8 +117,8 @@ public record StretchPlan(
                 + site
                 + "' has OSDs on "
                 + hosts.size()
-                + " hosts, and keeps two copies on hosts of their own: 'pveceph osd create' on"
-                + " more");
+                + " hosts, but must store two replicas on separate hosts: run 'pveceph osd create' on"
+                + " more hosts");
       }
     }
     SortedSet<String> nowhere = new TreeSet<>();
@@ -130,7 +129,7 @@ public record StretchPlan(
     }
     if (!nowhere.isEmpty()) {
       obstacles.add(
-          String.join(", ", nowhere) + " has OSDs and stands at no site: see 'ha-manager site'");
+          String.join(", ", nowhere) + " has OSDs but belongs to no site: see 'ha-manager site'");
     }
   }
 
@@ -138,30 +137,30 @@ public record StretchPlan(
     for (Pool pool : facts.pools()) {
       if (!pool.replicated()) {
         obstacles.add(
-            "pool '" + pool.name() + "' is erasure-coded, which stretch mode does not take");
+            "pool '" + pool.name() + "' is erasure-coded, which stretch mode does not support");
       } else if (pool.size() < HOSTS_EACH) {
         obstacles.add(
             "pool '"
                 + pool.name()
-                + "' has one copy, and could not be written before it has the two that are needed"
-                + " then: 'pveceph pool set "
+                + "' has one replica, and would block writes until it has the two that stretch mode"
+                + " requires: run 'pveceph pool set "
                 + pool.name()
-                + " --size 2' first, and wait for 'pveceph health'");
+                + " --size 2' first, and wait until 'pveceph health' is clean");
       }
     }
     if (facts.unclean() > 0) {
       obstacles.add(
           facts.unclean()
-              + " placement groups lack copies now, and guests would wait for them when data moves:"
-              + " see 'pveceph health', and try again when it is well");
+              + " placement groups are not clean, so rebalancing would block guest I/O: see 'pveceph"
+              + " health', and try again when Ceph is healthy");
     }
     if (facts.stored() * SiteRule.COPIES > facts.bytes() * FULL) {
       obstacles.add(
-          "four copies of "
+          "four replicas of "
               + gib(facts.stored())
-              + " do not fit on OSDs of "
+              + " do not fit into the total OSD capacity of "
               + gib(facts.bytes())
-              + " together: add some with 'pveceph osd create'");
+              + ": add OSDs with 'pveceph osd create'");
     }
   }
 
@@ -174,30 +173,29 @@ public record StretchPlan(
     for (Monitor one : facts.monitors()) {
       String site = site(sites, one.host()).orElse(one.name());
       if (!one.location().equals(Optional.of(site))) {
-        steps.add("tell Ceph that monitor '" + one.name() + "' stands at '" + site + "'");
+        steps.add("set the location of monitor '" + one.name() + "' to '" + site + "'");
       }
     }
     for (Osd osd : facts.osds()) {
       String site = site(sites, osd.host()).orElseThrow();
-      String step = "place data on " + osd.host() + " as at site '" + site + "'";
+      String step = "move host " + osd.host() + " to site '" + site + "' in the CRUSH map";
       if (!osd.site().equals(Optional.of(site)) && !steps.contains(step)) {
         steps.add(step);
       }
     }
     for (Pool pool : facts.pools()) {
       steps.add(
-          "keep four copies of pool '"
+          "keep four replicas of pool '"
               + pool.name()
               + "', two on each site"
               + (pool.size() == SiteRule.COPIES
                   ? ""
-                  : " (now " + pool.size() + "; Ceph makes the others while guests run)"));
+                  : " (now "
+                      + pool.size()
+                      + "; Ceph creates the others while guests keep running)"));
     }
-    steps.add(
-        "have monitor '"
-            + tiebreaker
-            + "' decide which site goes on when they do not see each other");
-    steps.add("enable stretch mode, which most releases of Ceph cannot leave again");
+    steps.add("make monitor '" + tiebreaker + "' the tiebreaker between the sites");
+    steps.add("enable stretch mode, which most Ceph releases cannot disable again");
     return steps;
   }
 }

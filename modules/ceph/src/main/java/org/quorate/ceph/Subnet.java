@@ -29,7 +29,8 @@ record Subnet(InetAddress address, int bits) {
         // Said below.
       }
     }
-    throw new InvalidInput("'" + Quoted.of(text) + "' is not a network: use 10.0.3.0/24");
+    throw new InvalidInput(
+        "'" + Quoted.of(text) + "' is not a network: use CIDR notation, for example 10.0.3.0/24");
   }
 
   boolean contains(InetAddress other) {

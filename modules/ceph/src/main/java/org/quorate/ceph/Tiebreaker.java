@@ -34,7 +34,7 @@ public record Tiebreaker(String address) {
   public Tiebreaker {
     if (!address.matches("[0-9a-fA-F.:]{2,45}")) {
       throw new InvalidInput(
-          "'" + Quoted.of(address) + "' is no IP address, which Ceph's monitors need");
+          "'" + Quoted.of(address) + "' is not an IP address, which Ceph monitors require");
     }
   }
 
@@ -73,13 +73,14 @@ public record Tiebreaker(String address) {
       }
       if (quorum.contains(one.path("rank").asInt(-1))) {
         throw new InvalidInput(
-            "Ceph has the monitor '" + NAME + "' already: see 'pveceph stretch status'");
+            "Ceph monitor '" + NAME + "' already exists: see 'pveceph stretch status'");
       }
       String before =
           one.path("public_addr").asString("").replaceFirst("^\\[?(.*?)]?:[0-9]+/[0-9]+$", "$1");
       if (!InetAddress.ofLiteral(before).equals(InetAddress.ofLiteral(address))) {
         throw new InvalidInput(
-            "the lost monitor '%s' had the address %s: give that to the new witness, and use it here"
+            ("the failed monitor '%s' had the address %s: assign that address to the new"
+                    + " tiebreaker host, and use it here")
                 .formatted(NAME, before));
       }
     }
@@ -129,17 +130,18 @@ public record Tiebreaker(String address) {
     Program.Result result = Program.run(ssh, command(place) + "\n", LIMIT);
     if (result.exitCode() != 0) {
       throw new IOException(
-          "the witness "
+          "cannot set up the tiebreaker on "
               + address
-              + " did not do it ("
+              + " ("
               + result.errors().replaceAll("\\s*\\R\\s*", "; ")
-              + "): install ceph-mon there and let this node in ('ssh-copy-id root@"
+              + "): install ceph-mon there and authorize this node's SSH key ('ssh-copy-id root@"
               + address
-              + "'), or do it without ssh: 'pveceph stretch tiebreaker "
+              + "'), or set it up without SSH: 'pveceph stretch tiebreaker "
               + address
               + " --manual'");
     }
     new Monitors(place).awaitQuorum(NAME);
-    progress.line("monitor '" + NAME + "' runs at " + address + ": see 'pveceph stretch status'");
+    progress.line(
+        "monitor '" + NAME + "' is running at " + address + ": see 'pveceph stretch status'");
   }
 }

@@ -113,7 +113,7 @@ class ErasurePoolsTest {
     assertThatThrownBy(
             () -> erasure.create("big", Code.parse("k=4,m=2"), Map.of(), "rbd", log::add))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageStartingWith("k=4,m=2 needs OSDs on 6 hosts, and there are on 4");
+        .hasMessageStartingWith("k=4,m=2 needs OSDs on 6 hosts, found 4");
     for (String wrong : List.of("", "k=1,m=1", "k=2", "k=2,m=x", "k=2,m=1,n=1", "profile=a b")) {
       assertThatThrownBy(() -> Code.parse(wrong)).isInstanceOf(InvalidInput.class);
     }

@@ -116,7 +116,7 @@ class FirstNodeStoryTest {
                     .with("mon.node2", "public_addr", "10.0.3.2"));
     String before = config().text();
     assertThatThrownBy(() -> new Monitors(place).create("node2", Optional.of("127.0.0.1"), SILENT))
-        .hasMessageContaining("another node has the monitor 'node2'");
+        .hasMessageContaining("monitor 'node2' already exists on another node");
     assertThat(config().text()).isEqualTo(before);
     assertThat(new Daemons(place).ids(DaemonType.MONITOR)).isEmpty();
   }
@@ -140,7 +140,7 @@ class FirstNodeStoryTest {
     broken = "ok-to-stop 3";
     assertThatThrownBy(() -> new Services(place).act(Services.Verb.STOP, "osd.3", false, SILENT))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("guests would wait for their disks: 3 PGs would become offline. See");
+        .hasMessageContaining("without blocking guest I/O: 3 PGs would become offline. See");
     assertThat(called).noneMatch(line -> line.startsWith("systemctl"));
     new Services(place).act(Services.Verb.STOP, "osd", true, SILENT);
     assertThat(called).contains("systemctl stop ceph-osd@3");

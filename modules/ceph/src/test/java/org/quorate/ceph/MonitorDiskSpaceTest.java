@@ -13,7 +13,7 @@ class MonitorDiskSpaceTest {
     new MonitorDiskSpace(DIRECTORY, 6L << 30, 100L << 30).require();
     assertThatThrownBy(() -> new MonitorDiskSpace(DIRECTORY, 3L << 30, 100L << 30).require())
         .hasMessage(
-            "the file system of '/var/lib/ceph' has 3 % free, and a monitor ends itself at 5 %:"
-                + " make room first");
+            "the file system of '/var/lib/ceph' has 3 % free, and a monitor shuts down at 5 %:"
+                + " free up space first");
   }
 }

@@ -42,7 +42,7 @@ class ReplicaCheckTest {
     assertThat(copies.without(Set.of(1)))
         .get()
         .asString()
-        .startsWith("pool 'vm-pool' needs 2 copies on hosts of their own");
+        .startsWith("pool 'vm-pool' needs 2 replicas on separate hosts");
     assertThat(new ReplicaCheck(copies.osds(), List.of()).without(Set.of(1))).isEmpty();
   }
 

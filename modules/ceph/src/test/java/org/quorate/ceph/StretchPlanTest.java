@@ -47,11 +47,11 @@ class StretchPlanTest {
     assertThat(plan().tiebreaker()).contains("tiebreaker");
     assertThat(plan().steps())
         .containsExactly(
-            "tell Ceph that monitor 'tiebreaker' stands at 'tiebreaker'",
-            "keep four copies of pool 'vm-pool', two on each site (now 3; Ceph makes the others"
-                + " while guests run)",
-            "have monitor 'tiebreaker' decide which site goes on when they do not see each other",
-            "enable stretch mode, which most releases of Ceph cannot leave again");
+            "set the location of monitor 'tiebreaker' to 'tiebreaker'",
+            "keep four replicas of pool 'vm-pool', two on each site (now 3; Ceph creates the"
+                + " others while guests keep running)",
+            "make monitor 'tiebreaker' the tiebreaker between the sites",
+            "enable stretch mode, which most Ceph releases cannot disable again");
   }
 
   @Test
@@ -60,7 +60,7 @@ class StretchPlanTest {
     osds.removeLast();
     assertThat(plan().obstacles())
         .satisfiesExactly(
-            one -> assertThat(one).startsWith("without site 'east' there would be 3 of 6 monitors"),
+            one -> assertThat(one).startsWith("without site 'east', 3 of 6 monitors would remain"),
             one -> assertThat(one).startsWith("site 'west' has OSDs on 1 hosts"));
     assertThat(plan().steps()).isEmpty();
     monitors.removeLast();
@@ -79,8 +79,11 @@ class StretchPlanTest {
         .satisfiesExactly(
             one -> assertThat(one).contains("'pveceph pool set single --size 2' first"),
             one -> assertThat(one).startsWith("pool 'coded' is erasure-coded"),
-            one -> assertThat(one).startsWith("3 placement groups lack copies now"),
-            one -> assertThat(one).startsWith("four copies of 30 GiB do not fit on OSDs of 100"));
+            one -> assertThat(one).startsWith("3 placement groups are not clean"),
+            one ->
+                assertThat(one)
+                    .startsWith(
+                        "four replicas of 30 GiB do not fit into the total OSD capacity of 100"));
   }
 
   /** Shortened answers of Ceph 16. */

@@ -26,9 +26,10 @@ class TiebreakerTest {
     assertThatCode(() -> witness.requireMissing(monitors("[0]", "10.0.3.100")))
         .doesNotThrowAnyException();
     assertThatThrownBy(() -> witness.requireMissing(monitors("[0]", "10.0.3.99")))
-        .hasMessageContaining("had the address 10.0.3.99: give that to the new witness");
+        .hasMessageContaining(
+            "had the address 10.0.3.99: assign that address to the new tiebreaker host");
     assertThatThrownBy(() -> witness.requireMissing(monitors("[0,1]", "10.0.3.100")))
-        .hasMessageContaining("has the monitor 'tiebreaker' already");
+        .hasMessageContaining("monitor 'tiebreaker' already exists");
     assertThatCode(
             () -> new Tiebreaker("fd00:3::64").requireMissing(monitors("[0]", "[fd00:3:0::64]")))
         .doesNotThrowAnyException();

@@ -72,7 +72,7 @@ public final class Programs implements CommandLines {
           .println(
               "unknown program '"
                   + (argv.isEmpty() ? "" : argv.getFirst())
-                  + "'; there are: "
+                  + "'; available programs: "
                   + String.join(", ", names()));
       return FAILED;
     }

@@ -81,9 +81,9 @@ class FenceCommandsTest {
     assertThat(terminal.shown())
         .isEqualTo(
             """
-            node2 was switched off by bmc and read back after 0.4 s
-            node2 had left the cluster after 2.6 s
-            node2 was switched on by bmc
+            node2 was powered off by bmc, confirmed after 0.4 s
+            node2 left the cluster after 2.6 s
+            node2 was powered on by bmc
             """);
   }
 }

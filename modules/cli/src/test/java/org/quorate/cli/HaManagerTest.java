@@ -111,14 +111,17 @@ class HaManagerTest {
         terminal(
             (verb, path, parameters) ->
                 path.endsWith("/capacity")
-                    ? Map.of("kept", 0, "text", "no node may be lost")
+                    ? Map.of("kept", 0, "text", "the cluster cannot tolerate a node failure")
                     : null);
     assertThat(terminal.run("ha-manager", "add", "vm:100")).isZero();
-    assertThat(terminal.complained()).isEqualTo("warning: no node may be lost\n");
+    assertThat(terminal.complained())
+        .isEqualTo("warning: the cluster cannot tolerate a node failure\n");
     assertThat(terminal.run("ha-manager", "set", "vm:100", "--delete", "comment")).isZero();
-    assertThat(terminal.complained()).isEqualTo("warning: no node may be lost\n");
+    assertThat(terminal.complained())
+        .isEqualTo("warning: the cluster cannot tolerate a node failure\n");
     assertThat(terminal.run("ha-manager", "set", "vm:100", "--delete", "comment,state")).isZero();
-    assertThat(terminal.complained()).isEqualTo("warning: no node may be lost\n".repeat(2));
+    assertThat(terminal.complained())
+        .isEqualTo("warning: the cluster cannot tolerate a node failure\n".repeat(2));
     Terminal stopped = terminal((verb, path, parameters) -> null);
     assertThat(stopped.run("ha-manager", "add", "vm:100", "--state", "stopped")).isZero();
     assertThat(stopped.called).noneMatch(call -> call.contains("/capacity"));
@@ -148,7 +151,8 @@ class HaManagerTest {
                     "comigrated-resources", List.of("vm:101")));
     assertThat(terminal.run("ha-manager", "migrate", "vm:100", "node2")).isZero();
     assertThat(terminal.shown())
-        .isEqualTo("vm:100 to node2: vm:101 will come along, as a rule keeps them together\n");
+        .isEqualTo(
+            "vm:100 to node2: vm:101 will be migrated too, because of a positive affinity rule\n");
   }
 
   @Test
@@ -165,7 +169,7 @@ class HaManagerTest {
                     List.of(Map.of("sid", "vm:102", "cause", "resource-affinity"))));
     assertThat(terminal.run("ha-manager", "migrate", "vm:100", "node2")).isEqualTo(255);
     assertThat(terminal.complained())
-        .contains("a rule keeps it apart from vm:102")
+        .contains("a negative affinity rule separates it from vm:102")
         .contains("'ha-manager rules list'");
   }
 
@@ -279,6 +283,6 @@ class HaManagerTest {
         .doesNotContain("--max_restart", "'-max-restart'");
     Terminal wrong = terminal((verb, path, parameters) -> null);
     assertThat(wrong.run("quorate", "completion", "qem")).isEqualTo(255);
-    assertThat(wrong.complained()).contains("there is no program 'qem'");
+    assertThat(wrong.complained()).contains("unknown program 'qem'");
   }
 }

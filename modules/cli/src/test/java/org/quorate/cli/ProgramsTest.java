@@ -29,7 +29,7 @@ class ProgramsTest {
               Verb.POST,
               "/nodes/{node}/qemu",
               Parameters.builder()
-                  .required("vmid", Type.VMID, "The guest's number.")
+                  .required("vmid", Type.VMID, "The guest ID.")
                   .optional("name", Type.STRING, "Its name.")
                   .optional("args", Type.STRING, "QEMU arguments.")
                   .optional("onboot", Type.BOOLEAN, "Start at boot.")
@@ -218,7 +218,7 @@ class ProgramsTest {
       assertThat(terminal.run(words.toArray(String[]::new))).isEqualTo(255);
     }
     assertThat(terminal.complained())
-        .startsWith("option 'n' is ambiguous, write more of it: --name, --net[n]");
+        .startsWith("option 'n' is ambiguous: it matches --name, --net[n]");
     assertThat(terminal.called).isEmpty();
   }
 

@@ -28,7 +28,7 @@ class PveshTest {
               Verb.POST,
               "/nodes/{node}/qemu",
               Parameters.builder()
-                  .required("vmid", Type.VMID, "The guest's number.")
+                  .required("vmid", Type.VMID, "The guest ID.")
                   .optional("ostype", Type.oneOf("l26", "win11"), "What runs in it.")
                   .pattern("net[0-9]+", Type.STRING, "A network card.")
                   .build()),
@@ -78,7 +78,7 @@ class PveshTest {
         .isEqualTo("D----        101\nD----        1000\n");
     assertThat(shown("pvesh", "ls", "/nodes/node1")).isEqualTo("Drc--        qemu\n");
     assertThat(shown("pvesh", "ls", "/version")).isEmpty();
-    assertThat(refused("pvesh", "ls", "/nosuch")).startsWith("there is no path '/nosuch'");
+    assertThat(refused("pvesh", "ls", "/nosuch")).startsWith("API path '/nosuch' does not exist");
     LocalCalls away =
         (verb, path, parameters) -> {
           throw ApiException.failed("no quorum");
@@ -115,7 +115,7 @@ class PveshTest {
     assertThat(shown("pvesh", "usage", "/nodes/node1/qemu", "-verbose"))
         .contains("pvesh get", "What runs in it.", "For any user.");
     assertThat(refused("pvesh", "usage", "/nosuch")).isEqualTo("there is no method at '/nosuch'\n");
-    assertThat(refused("pvesh", "get")).startsWith("a path is missing");
+    assertThat(refused("pvesh", "get")).startsWith("missing API path");
     assertThat(shown("pvesh", "help", "usage")).contains("--verbose");
   }
 
@@ -135,7 +135,7 @@ class PveshTest {
   void withoutProxyNoOtherNodeIsAsked() {
     assertThat(shown("pvesh", "get", "/nodes/node1/qemu", "--noproxy")).contains("101");
     assertThat(refused("pvesh", "get", "/nodes/node2/qemu", "--noproxy"))
-        .isEqualTo("'node2' is another node, which --noproxy forbids to ask\n");
+        .isEqualTo("cannot forward the request to node 'node2': --noproxy is set\n");
   }
 
   @Test

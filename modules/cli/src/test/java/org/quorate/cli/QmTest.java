@@ -113,7 +113,7 @@ class QmTest {
           new Terminal(TABLE, (verb, path, parameters) -> Map.of("serial0", socket.toString()));
       terminal.typed = "uname\r\u000fnot for the guest";
       assertThat(terminal.run("qm", "terminal", "100")).isZero();
-      assertThat(terminal.complained()).contains("interface serial0 (Ctrl+O leaves)");
+      assertThat(terminal.complained()).contains("interface serial0 (Ctrl+O exits)");
       ByteBuffer heard = ByteBuffer.allocate(100);
       try (SocketChannel caller = guest.accept()) {
         while (caller.read(heard) >= 0) {

@@ -122,9 +122,10 @@ class QuorateTest {
     assertThat(terminal.run("quorate", "migratable", "100")).isZero();
     assertThat(terminal.shown().lines().skip(2))
         .containsExactly(
-            "100 changes 200 MiB/s of its memory",
-            "100 at 1 Gbit/s: has to be slowed down to move, which it is by itself",
-            "100 at 10 Gbit/s: moves within 4 s");
+            "100 has a memory dirty rate of 200 MiB/s",
+            "100 at 1 Gbit/s: needs CPU throttling to migrate, which is applied automatically"
+                + " (auto-converge)",
+            "100 at 10 Gbit/s: migrates within 4 s");
   }
 
   @Test
@@ -221,7 +222,7 @@ class QuorateTest {
   void aFileWithoutHistoryIsSaid() {
     Terminal terminal = terminal(histories(Map.of("node1", List.of())));
     assertThat(terminal.run("quorate", "history", "x")).isZero();
-    assertThat(terminal.shown()).isEqualTo("This node's history knows no change of x.\n");
+    assertThat(terminal.shown()).isEqualTo("No changes of x are recorded on this node.\n");
   }
 
   @Test
@@ -257,7 +258,7 @@ class QuorateTest {
             Node            node1 of demo, quorate, in sync
             Tree            version 42
             Database        210 transactions with 1200.0 kB of rows in the last 60 min
-            On disk after   1.2 ms (half of the last transactions), 8.0 ms (99 of 100)
+            Commit latency  1.2 ms (median), 8.0 ms (99th percentile)
             Disk            45.6 MB written by the daemon in the last 60 min
             Discarded       3 at 2023-11-14 22:13:20, see /var/d/1
             """);
@@ -294,7 +295,8 @@ class QuorateTest {
     assertThat(terminal.run("quorate", "manual", "quorate")).isZero();
 
     assertThat(terminal.shown())
-        .startsWith(".TH QUORATE 1 \"\" Quorate\n.SH NAME\nquorate \\- Quorate's own: ")
+        .startsWith(
+            ".TH QUORATE 1 \"\" Quorate\n.SH NAME\nquorate \\- Quorate\\-specific commands: ")
         .contains(".SH \"quorate history\"\n.nf\nUsage: quorate history [OPTIONS] <path>")
         .contains(".SH \"quorate clusterfs status\"")
         .contains("\\-\\-restore");
@@ -306,6 +308,6 @@ class QuorateTest {
 
     assertThat(terminal.run("quorate", "manual", "qn")).isEqualTo(255);
 
-    assertThat(terminal.complained()).contains("there is no program 'qn'");
+    assertThat(terminal.complained()).contains("unknown program 'qn'");
   }
 }

@@ -32,6 +32,6 @@ public record Durability(
         new TreeSet<>(),
         "this node could not store a change ("
             + reason
-            + "): make room on its disk, or mend it; the node goes on by itself then");
+            + "): free up space on its disk, or repair the disk; the node then recovers automatically");
   }
 }

@@ -61,7 +61,7 @@ class ReplicaFailoverTest {
     cluster.settle();
     assertThat(cluster.forecast("node3"))
         .contains("vm:100 on node4", "from its replica there, 2 min old")
-        .doesNotContain("passed over");
+        .doesNotContain("skipped");
     assertThat(cluster.why(100))
         .contains("if node3 fails, it fails over to its replica on node4, 2 min old");
     cluster.fail("node3");
@@ -97,9 +97,9 @@ class ReplicaFailoverTest {
           """
           strict      | is not allowed by rule 'ours'
           priority    | has a lower priority in rule 'ours'
-          apart       | has vm:101, which rule 'ours' keeps apart from it
+          apart       | runs vm:101, which rule 'ours' keeps separate from it
           maintenance | is in maintenance
-          offline     | is not online
+          offline     | is offline
           restricted  | does not have storage 'nas'
           unreachable | cannot reach storage 'nas'
           memory      | has not enough memory: it needs 2.0 GiB, 1.5 GiB are free
@@ -126,10 +126,10 @@ class ReplicaFailoverTest {
 
     assertThat(cluster.why(100))
         .contains("it fails over to its replica on node2, 30 min old")
-        .contains("the newer replica on node4 is passed over: node4 " + reason);
+        .contains("the newer replica on node4 is skipped: node4 " + reason);
     assertThat(cluster.forecast("node3"))
         .contains("vm:100 on node2", "from its replica there, 30 min old")
-        .contains("the newer replica on node4, 2 min old, is passed over: node4 " + reason);
+        .contains("the newer replica on node4, 2 min old, is skipped: node4 " + reason);
     assertThat(cluster.forecastData("node3").get("restarts"))
         .asString()
         .contains("replica-node=node2, replica-minutes=30")
@@ -146,12 +146,12 @@ class ReplicaFailoverTest {
     cluster.job(100, 0, "node2");
     cluster.settle();
     assertThat(cluster.forecast("node3"))
-        .contains("do not run", "node2 has no replica of its disks")
+        .contains("not recovered", "node2 has no replica of its disks")
         .contains("run 'pvesr schedule-now 100-0' while node3 is up");
     waitsAfterFailure(100, "node3");
     assertThat(cluster.why(100))
         .contains("no node has a replica", "wait for node3 to return")
-        .doesNotContain("schedule-now", "free to be started");
+        .doesNotContain("schedule-now", "so it can fail over");
     cluster.stage.powerOn("node3");
     cluster.settle();
     assertThat(cluster.runsOn(100)).isEqualTo("node3");
@@ -228,7 +228,7 @@ class ReplicaFailoverTest {
           virtio0: tank:100/vm-100-disk-7.qcow2,size=1G | virtio0 is not in the replica
           vmgenid: 5c5c5c5c-0000-0000-0000-000000000000 | virtio0 was replaced
           scsi1: tank:100/vm-100-disk-1.raw,replicate=no | scsi1 has replicate=0
-          scsi1: /dev/sdb                               | scsi1 is a device of the host
+          scsi1: /dev/sdb                               | scsi1 is a host device
           efidisk0: tank:100/vm-100-disk-1.raw          | efidisk0 is not in the replica
           """)
   void everyKindOfGapKeepsTheGuestFromTheReplica(String line, String gap) throws IOException {
@@ -287,7 +287,7 @@ class ReplicaFailoverTest {
         .contains("its replica there is of unknown age")
         .doesNotContain("min old");
     waitsAfterFailure(100, "node3");
-    assertThat(cluster.why(100)).contains("its time is in the future", "--max-replica-age 0");
+    assertThat(cluster.why(100)).contains("its timestamp is in the future", "--max-replica-age 0");
   }
 
   @Test
@@ -306,7 +306,8 @@ class ReplicaFailoverTest {
     cluster.guest(100, "node3", DISK, "max-replica-age 5");
     cluster.replica(100, 0, "node2", 4);
     cluster.settle();
-    assertThat(cluster.forecast("node3")).contains("do not run", "no more than 5 min may be lost");
+    assertThat(cluster.forecast("node3"))
+        .contains("not recovered", "the maximum replica age is 5 min");
   }
 
   @Test
@@ -331,7 +332,7 @@ class ReplicaFailoverTest {
     cluster.fail("node3");
     assertThat(cluster.forecast("node4"))
         .contains("vm:100 on node2", "30 min old")
-        .doesNotContain("passed over");
+        .doesNotContain("skipped");
     cluster.fail("node4");
     assertThat(cluster.runsOn(100)).isEqualTo("node2");
   }
@@ -346,6 +347,6 @@ class ReplicaFailoverTest {
     cluster.write("ha/resources.cfg", "vm: 100\n");
     assertThat(cluster.forecast("node4"))
         .contains("vm:100 on node2", "30 min old")
-        .doesNotContain("passed over");
+        .doesNotContain("skipped");
   }
 }

@@ -111,7 +111,9 @@ public final class CalendarEvent {
 
   private static InvalidInput refused(String text) {
     return new InvalidInput(
-        "'" + Quoted.of(text) + "' is no schedule: use 'mon..fri 02:00', '*/15' or 'daily'");
+        "'"
+            + Quoted.of(text)
+            + "' is not a valid schedule: use for example 'mon..fri 02:00', '*/15' or 'daily'");
   }
 
   private static BitSet weekdays(String text) {

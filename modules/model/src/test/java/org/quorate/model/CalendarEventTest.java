@@ -70,6 +70,6 @@ class CalendarEventTest {
   void whatNamesNoTimeIsRefused(String text) {
     assertThatThrownBy(() -> CalendarEvent.parse(text))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("is no schedule");
+        .hasMessageContaining("is not a valid schedule");
   }
 }

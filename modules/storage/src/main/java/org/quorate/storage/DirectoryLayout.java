@@ -56,7 +56,7 @@ public final class DirectoryLayout {
                       .orElseThrow(
                           () ->
                               new InvalidInput(
-                                  "content-dirs: '" + Quoted.of(word) + "' is no content"));
+                                  "content-dirs: '" + Quoted.of(word) + "' is not a content type"));
               if (!DIRECTORY.matcher(directory).matches()) {
                 throw new InvalidInput(
                     "content-dirs: '"
@@ -89,10 +89,10 @@ public final class DirectoryLayout {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        "volume '"
+                        "'"
                             + volume
-                            + "' cannot be on a directory storage: use ID/vm-ID-disk-N.raw, .qcow2"
-                            + " or iso/NAME"));
+                            + "' is not a valid volume name for a directory storage: use ID/vm-ID-disk-N.raw,"
+                            + " .qcow2 or iso/NAME"));
     return directory(content) + volume.name().substring(volume.name().indexOf('/'));
   }
 

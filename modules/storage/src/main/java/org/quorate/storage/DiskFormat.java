@@ -25,6 +25,6 @@ public enum DiskFormat {
         return format;
       }
     }
-    throw new InvalidInput("disk format '" + Quoted.of(text) + "' is not known: use raw or qcow2");
+    throw new InvalidInput("unknown disk format '" + Quoted.of(text) + "': use raw or qcow2");
   }
 }

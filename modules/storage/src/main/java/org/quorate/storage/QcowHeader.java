@@ -41,7 +41,7 @@ public record QcowHeader(long virtualBytes, long backingAt, int backingLength, b
           what
               + " refers to another file"
               + (backed() ? ", its backing file" : "")
-              + ": make it whole with 'qemu-img convert' where it comes from");
+              + ": convert it to a standalone image with 'qemu-img convert' on the source system");
     }
   }
 

@@ -81,7 +81,7 @@ public record Retention(Map<Rule, Integer> counts) {
         throw new InvalidInput(
             "'"
                 + Quoted.of(part.getKey() + "=" + part.getValue())
-                + "' does not say what is kept: use keep-last=3,keep-daily=7, or keep-all=1");
+                + "' is not a valid retention option: use keep-last=3,keep-daily=7, or keep-all=1");
       }
       int count = Integer.parseInt(part.getValue());
       if (count > 0) {
@@ -89,7 +89,7 @@ public record Retention(Map<Rule, Integer> counts) {
       }
     }
     if (all && !counts.isEmpty()) {
-      throw new InvalidInput("keep-all=1 goes with no other rule");
+      throw new InvalidInput("keep-all=1 cannot be combined with other retention options");
     }
     return new Retention(counts);
   }

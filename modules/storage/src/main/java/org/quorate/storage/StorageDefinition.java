@@ -58,7 +58,8 @@ public record StorageDefinition(
     nodes = Set.copyOf(nodes);
     options = Map.copyOf(options);
     if (DIRECTORIES.contains(type) && path.isEmpty()) {
-      throw new InvalidInput("storage '" + id + "' has no 'path', which type '" + type + "' needs");
+      throw new InvalidInput(
+          "storage '" + id + "' has no 'path', which type '" + type + "' requires");
     }
     if (!path.isEmpty() && !path.matches("/[^\\p{Cntrl}]*")) {
       throw new InvalidInput(
@@ -150,7 +151,13 @@ public record StorageDefinition(
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "storage '" + id + "' has no '" + key + "', which type '" + type + "' needs"));
+                    "storage '"
+                        + id
+                        + "' has no '"
+                        + key
+                        + "', which type '"
+                        + type
+                        + "' requires"));
   }
 
   /** Why a guest's disk on it cannot be used on that node; empty when it can. */

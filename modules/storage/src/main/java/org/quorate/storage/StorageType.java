@@ -130,7 +130,7 @@ public record StorageType(
           return Optional.of(
               "type '"
                   + name
-                  + "' cannot hold '"
+                  + "' does not support content type '"
                   + Quoted.of(word)
                   + "': use "
                   + String.join(", ", content));

@@ -23,11 +23,11 @@ public final class VolumeName {
       throw new InvalidInput(
           "'"
               + Quoted.of(typed)
-              + "' cannot name a volume of guest "
+              + "' is not a valid volume name for guest "
               + vmid
               + ": use "
               + prefix
-              + "NAME, or nothing for the next free name");
+              + "NAME, or leave it empty for the next free name");
     }
     return name;
   }

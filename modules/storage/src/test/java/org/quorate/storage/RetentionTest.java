@@ -67,6 +67,6 @@ class RetentionTest {
       assertThatThrownBy(() -> Retention.parse(text)).hasMessageContaining("use keep-last=3");
     }
     assertThatThrownBy(() -> Retention.parse("keep-all=1,keep-last=1"))
-        .hasMessage("keep-all=1 goes with no other rule");
+        .hasMessage("keep-all=1 cannot be combined with other retention options");
   }
 }

@@ -9,9 +9,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "api",
     description =
-        "Requests a second of quorate-api on a real node: reads beside a bare server that sends the"
-            + " same bytes, logins, changes of a guest's configuration, and whether refusals hold"
-            + " up others. About 2 minutes.",
+        "Measure quorate-api on a real node: reads compared with a minimal server that sends"
+            + " the same bytes, logins, guest configuration changes, and whether failed logins"
+            + " delay other requests. Takes about 2 minutes.",
     footerHeading = "%nExamples:%n",
     footer = {"  ./bench api", "  ./bench api --seconds 1"})
 final class ApiCommand extends BenchCommand {

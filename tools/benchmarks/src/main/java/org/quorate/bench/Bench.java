@@ -7,7 +7,8 @@ import picocli.CommandLine.Command;
 /** The program behind {@code ./bench}. */
 @Command(
     name = "./bench",
-    description = "Measures Quorate on this machine. Figures are only as good as it is quiet.",
+    description =
+        "Run Quorate's benchmarks on this machine. Other load on it distorts the results.",
     mixinStandardHelpOptions = false,
     subcommands = {
       ClusterFsCommand.class,
@@ -21,14 +22,15 @@ import picocli.CommandLine.Command;
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./bench clusterfs                      /etc/pve on three nodes, about 6 minutes",
-      "  ./bench clusterfs --quick              the same in about 90 seconds, coarser",
-      "  ./bench clusterfs --json result.json   the figures for a program, too",
+      "  ./bench clusterfs --quick              the same in about 90 seconds, less precise",
+      "  ./bench clusterfs --json result.json   also write the results as JSON",
       "  ./bench ha                             the HA manager's rounds, about 2 minutes",
       "  ./bench failover                       from power cut to restart, about 3 minutes",
-      "  ./bench migrate                        live migration beside libvirt's, about 5 minutes",
-      "  ./bench api                            the REST API's requests, about 2 minutes",
-      "  ./bench storage                        guests' disks beside QEMU alone, a minute",
-      "  ./bench micro                          single operations of the machines (JMH)"
+      "  ./bench migrate                        live migration compared with libvirt,"
+          + " about 5 minutes",
+      "  ./bench api                            REST API requests, about 2 minutes",
+      "  ./bench storage                        disk operations compared with plain QEMU, 1 minute",
+      "  ./bench micro                          microbenchmarks of the state machines (JMH)"
     })
 public final class Bench extends BenchCommand {
   private static final int FAILED = 1;
@@ -46,7 +48,7 @@ public final class Bench extends BenchCommand {
                   if (e instanceof LabFailure) {
                     line.getErr().println("bench: " + e.getMessage());
                   } else {
-                    line.getErr().println("bench: unexpected: " + e);
+                    line.getErr().println("bench: unexpected error: " + e);
                     e.printStackTrace(line.getErr());
                   }
                   return FAILED;

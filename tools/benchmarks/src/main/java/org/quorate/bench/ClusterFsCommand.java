@@ -17,9 +17,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "clusterfs",
     description =
-        "Three real nodes with Corosync and quorate-clusterfs: operations through the mount, the"
-            + " joining of a node, how long writers wait meanwhile, and memory. Each figure stands"
-            + " beside pmxcfs's (of another run) and the limits of this machine.",
+        "Measure quorate-clusterfs on three real nodes with Corosync: file operations"
+            + " through the mount, node join time, write stalls during membership changes, and"
+            + " memory use. Results are compared with pmxcfs (from a separate run) and with this"
+            + " machine's limits.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./bench clusterfs --quick",
@@ -29,17 +30,20 @@ final class ClusterFsCommand extends BenchCommand {
   private static final double SECONDS = 5;
   private static final double QUICK_SECONDS = 1.5;
 
-  @Option(names = "--quick", description = "Short rounds, and no tree of 128 MiB.")
+  @Option(names = "--quick", description = "Use short rounds and skip the 128 MiB tree.")
   boolean quick;
 
   @Option(
       names = "--only",
       split = ",",
       paramLabel = "PART",
-      description = "Some of: ${COMPLETION-CANDIDATES}.")
+      description = "Run only these parts: ${COMPLETION-CANDIDATES}.")
   Set<Part> only = new LinkedHashSet<>(List.of(Part.values()));
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Writes the figures there, too.")
+  @Option(
+      names = "--json",
+      paramLabel = "FILE",
+      description = "Also write the results to this JSON file.")
   Path json = Path.of("");
 
   @Override
@@ -48,7 +52,7 @@ final class ClusterFsCommand extends BenchCommand {
     boolean wanted = !json.toString().isEmpty();
     if (wanted && (Files.isDirectory(json) || !Files.isDirectory(json.resolveSibling(".")))) {
       throw new LabFailure(
-          "%s cannot be written: name a file in an existing directory.".formatted(json));
+          "cannot write %s: specify a file in an existing directory.".formatted(json));
     }
     Report report =
         new ClusterFsBench(

@@ -10,8 +10,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "failover",
     description =
-        "From a node's failure to its guest's restart on another one, phase by phase, in a lab of"
-            + " three nodes with fence devices.",
+        "Measure each phase of a failover, from the node failure to the guest's restart on"
+            + " another node, in a three-node lab with fence devices.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./bench failover --runs 20",
@@ -19,38 +19,39 @@ import picocli.CommandLine.Option;
       "  ./bench failover --fault power-bmc-only",
       "  ./bench failover --runs 20 --token 500",
       "  ./bench failover --without-devices",
-      "  ./bench failover --runs 1 --timeline   what happens when?"
+      "  ./bench failover --runs 1 --timeline   show the events of one failover"
     })
 final class FailoverCommand extends BenchCommand {
   @Option(
       names = "--runs",
       paramLabel = "N",
       defaultValue = "5",
-      description = "How many failovers (default: ${DEFAULT-VALUE}).")
+      description = "Number of failovers (default: ${DEFAULT-VALUE}).")
   int runs;
 
   @Option(
       names = "--fault",
       paramLabel = "FAULT",
       description = {
-        "crash (default): the host hangs, and its BMC proves it off.",
-        "power: host and BMC lose power, and the PDUs prove it off.",
+        "crash (default): the host hangs and is fenced through its BMC.",
+        "power: the host and its BMC lose power, and the PDUs fence it.",
         "power-bmc-only: the same without PDUs, so the lease has to expire."
       })
   Scenario scenario = Scenario.CRASH;
 
-  @Option(names = "--timeline", description = "Print the timeline of each failover, too.")
+  @Option(names = "--timeline", description = "Also print the timeline of each failover.")
   boolean timeline;
 
   @Option(
       names = "--token",
       paramLabel = "MS",
-      description = "Corosync's token, with a coefficient of 0 (default: a new cluster's).")
+      description =
+          "Corosync's token timeout, with a coefficient of 0 (default: that of a new cluster).")
   int token;
 
   @Option(
       names = "--without-devices",
-      description = "No node has a fence device: a lost one's lease is waited for.")
+      description = "Use no fence devices: failover waits for the failed node's lease to expire.")
   boolean withoutDevices;
 
   @Override

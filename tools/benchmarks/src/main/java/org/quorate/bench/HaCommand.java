@@ -7,9 +7,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "ha",
     description =
-        "The HA manager's round in steady state and when a node fails, for 20 nodes with 2,000"
-            + " services and 50 with 10,000, beside the original's figures (of another machine);"
-            + " and how it grows up to 100 with 50,000. Needs no root; about 2 minutes.",
+        "Measure an HA manager round in steady state and after a node failure, for 20 nodes"
+            + " with 2,000 services and 50 nodes with 10,000, compared with Proxmox VE's results"
+            + " (from another machine), and its scaling up to 100 nodes with 50,000. Does not need"
+            + " root; takes about 2 minutes.",
     footerHeading = "%nExamples:%n",
     footer = {"  ./bench ha", "  ./bench ha --rounds 100"})
 final class HaCommand extends BenchCommand {
@@ -17,7 +18,7 @@ final class HaCommand extends BenchCommand {
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "25",
-      description = "How often each round is timed (default: ${DEFAULT-VALUE}).")
+      description = "Number of measurements of each round (default: ${DEFAULT-VALUE}).")
   int rounds;
 
   @Override

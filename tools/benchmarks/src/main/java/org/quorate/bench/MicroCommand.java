@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "micro",
-    description = "Single operations on a tree of 20,000 entries, by JMH: about a minute.",
+    description = "Run JMH microbenchmarks on a tree of 20,000 entries. Takes about a minute.",
     footerHeading = "%nExample:%n",
     footer = "  ./bench micro")
 final class MicroCommand extends BenchCommand {

@@ -8,27 +8,27 @@ import picocli.CommandLine.Option;
 @Command(
     name = "migrate",
     description =
-        "Live migration between two nodes: guests of 128 MiB and 1 GiB, idle and writing 50 MB a"
-            + " second to their memory. Each figure stands beside that of the same QEMU moved by a"
-            + " few QMP commands, and libvirt's.",
+        "Measure live migration between two nodes, with guests of 128 MiB and 1 GiB that are"
+            + " idle or dirty 50 MB of memory per second. Results are compared with a plain QMP"
+            + " migration of the same QEMU and with libvirt.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./bench migrate --rounds 10",
-      "  ./bench migrate --rounds 1 --guests 1   does it run here?"
+      "  ./bench migrate --rounds 1 --guests 1   a quick smoke test"
     })
 final class MigrateCommand extends BenchCommand {
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "6",
-      description = "How often each guest is moved (default: ${DEFAULT-VALUE}).")
+      description = "Number of migrations of each guest (default: ${DEFAULT-VALUE}).")
   int rounds;
 
   @Option(
       names = "--guests",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Only the first N of the guests: the small idle one comes first.")
+      description = "Use only the first N guests; the small idle guest is first.")
   int guests;
 
   @Override

@@ -13,8 +13,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "storage",
     description =
-        "Allocation, clone, snapshot and running move of a guest's disk of 256 MiB, beside the same"
-            + " by qemu-img and QEMU's monitor alone. Needs 2 GiB of room; about a minute.",
+        "Measure allocation, clone, snapshot and online move of a 256 MiB guest disk,"
+            + " compared with plain qemu-img and QEMU monitor commands. Needs 2 GiB of free space;"
+            + " takes about a minute.",
     footerHeading = "%nExamples:%n",
     footer = {"  ./bench storage", "  ./bench storage --rounds 11 --directory /srv"})
 final class StorageCommand extends BenchCommand {
@@ -22,20 +23,20 @@ final class StorageCommand extends BenchCommand {
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "5",
-      description = "How often each work is timed (default: ${DEFAULT-VALUE}).")
+      description = "Number of measurements of each operation (default: ${DEFAULT-VALUE}).")
   int rounds;
 
   @Option(
       names = "--directory",
       paramLabel = "DIR",
       defaultValue = "/var/tmp",
-      description = "On the file system to measure (default: ${DEFAULT-VALUE}).")
+      description = "A directory on the file system to measure (default: ${DEFAULT-VALUE}).")
   Path directory = Path.of("/var/tmp");
 
   @Override
   public Integer call() throws Exception {
     if (!Files.isDirectory(directory)) {
-      throw new LabFailure("%s is no directory.".formatted(directory));
+      throw new LabFailure("%s is not a directory.".formatted(directory));
     }
     Path own = Files.createTempDirectory(directory, "quorate-bench-");
     try {

@@ -47,7 +47,7 @@ class BlinkingNetworkTest {
         "the armed watchdog", host, () -> LAB.run(host, "ha-manager", "status").contains(armed));
     assertThat(LAB.run(host, "ha-manager", "status"))
         .containsPattern(Pattern.quote(armed) + " .*LRM, \\d+ s left, /dev/watchdog")
-        .contains("profile fast, all managers are Quorate's");
+        .contains("profile fast, all nodes run Quorate's HA manager");
   }
 
   @Test

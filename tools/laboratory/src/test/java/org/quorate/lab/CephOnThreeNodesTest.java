@@ -145,7 +145,7 @@ class CephOnThreeNodesTest {
         .satisfies(
             refused -> {
               assertThat(refused.ok()).isFalse();
-              assertThat(refused.err()).contains("guests would wait for their disks");
+              assertThat(refused.err()).contains("without blocking guest I/O");
             });
     LAB.run(NODE3, "pveceph", "start");
     awaitHealthyCeph();

@@ -67,7 +67,7 @@ class ClusterShutdownLabTest {
         NODE3,
         () ->
             LAB.run(NODE3, "tail", "-n", "20", "/var/log/quorate/quorate-ha.log")
-                .contains("stays in the cluster for the guests of [node2]"));
+                .contains("stays in the cluster until the guests of [node2]"));
     GUEST.powerOff(List.of(NODE2));
     GUEST.awaitOff(ALL);
     powerReturns();

@@ -32,10 +32,10 @@ class FenceCommandsLabTest {
                 .within(LIMIT)
                 .run()
                 .err())
-        .contains("guests run there (100)");
+        .contains("guests are running on it (100)");
     String report = LAB.run(host, "quorate", "fence", "drill", empty.name());
     LAB.progress.say(report + LAB.run(host, "quorate", "fence", "list"));
-    assertThat(report).contains("was switched off by bmc", "had left the cluster", "switched on");
+    assertThat(report).contains("was powered off by bmc", "left the cluster after", "powered on");
     FAULTS.awaitAllMembers();
     assertThat(LAB.run(host, "pvesh", "get", "/cluster/log", "--output-format", "json"))
         .contains("fence drill " + empty.name() + ": OK");

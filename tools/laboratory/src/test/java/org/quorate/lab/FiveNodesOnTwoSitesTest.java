@@ -122,7 +122,7 @@ class FiveNodesOnTwoSitesTest {
     LabWitness witness = new LabWitness(LAB, NODE1, WITNESS);
     LAB.progress.step("node6 leaves and is the witness", () -> witness.make(""));
     TypedLines.type(LAB, "two-sites.md", 28, witness::paste);
-    assertThat(LAB.run(NODE1, "pveceph", "stretch", "status")).contains("Stretch mode is on");
+    assertThat(LAB.run(NODE1, "pveceph", "stretch", "status")).contains("Stretch mode is enabled");
     LAB.run(NODE4, "ha-manager", "remove", "vm:200");
     LAB.run(NODE4, "qm", "stop", "200");
   }

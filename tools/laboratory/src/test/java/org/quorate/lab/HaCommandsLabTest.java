@@ -42,13 +42,15 @@ class HaCommandsLabTest {
     LAB.waitFor(
         "the capacity",
         NODE3,
-        () -> LAB.run(NODE3, "ha-manager", "status").contains("capacity any 1 node may be lost"));
+        () ->
+            LAB.run(NODE3, "ha-manager", "status")
+                .contains("capacity the cluster tolerates 1 node failure"));
 
     assertThat(LAB.run(NODE3, "ha-manager", "why", "vm:100"))
         .contains("vm:100 on node1, state started", "node3 is not allowed by rule 'ha-group-dbs'")
-        .contains("taken under HA management on node1");
+        .contains("added to HA on node1");
     assertThat(LAB.run(NODE3, "ha-manager", "forecast", "--lose", "node1"))
-        .contains("If node1 dies now: 2 HA guests run again", "vm:100 (g100) on node2")
+        .contains("If node1 fails now: 2 HA guests run again", "vm:100 (g100) on node2")
         .contains("vm:101 (g101) on node3");
 
     for (String id : List.of("100", "101")) {

@@ -48,7 +48,7 @@ class LabTest {
     List<String> said = new ArrayList<>();
     Progress listening = new Progress(System.out, said::add);
     var unused = new BringUp(PATHS, listening).up(Optional.empty(), false);
-    assertThat(said).containsExactly("The lab is up already: 3 nodes.");
+    assertThat(said).containsExactly("The lab is already up: 3 nodes.");
   }
 
   @Test
@@ -81,7 +81,7 @@ class LabTest {
     List<ProcessId> before = lastingProcesses();
     List<String> namespaces = Namespaces.existing();
     assertThatThrownBy(() -> new BringUp(second, LAB.progress).up(Optional.of(1), true))
-        .hasMessageContaining("Another lab runs")
+        .hasMessageContaining("Another lab is running")
         .hasMessageContaining(PATHS.state().toString());
     assertThat(new Removal(second).down()).as("the second lab was up").isFalse();
     assertThat(before).allMatch(ProcessId::alive);

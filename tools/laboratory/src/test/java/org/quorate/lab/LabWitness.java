@@ -10,11 +10,11 @@ import org.quorate.lab.supervisor.SupervisorClient;
 record LabWitness(TestLab lab, LabNode first, LabNode host) {
   /** What 'pvecm qdevice setup --manual' says. */
   private static final Pattern PASTE =
-      Pattern.compile("(?s)On the witness.*?\n {4}(\\S.*?)\n.*\n {4}(pvecm .*?) 'LINE'");
+      Pattern.compile("(?s)on the QDevice host.*?\n {4}(\\S.*?)\n.*\n {4}(pvecm .*?) 'LINE'");
 
   /** What 'pveceph stretch tiebreaker --manual' says. */
   private static final Pattern PASTE_ONCE =
-      Pattern.compile("(?s)On the witness.*?\n {4}(\\(.*?\\))\n");
+      Pattern.compile("(?s)on the tiebreaker host.*?\n {4}(\\(.*?\\))\n");
 
   /**
    * Has it leave, and run corosync-qnetd.

@@ -74,10 +74,10 @@ class SilentGuestTest {
     assertThat(pageIsServed()).as("the page after the fault").isFalse();
     LAB.waitFor("the restart", NODE1, () -> !boot().equals(first));
     String second = boot();
-    waitFor("the brake", "status", "no restart is left and its max_relocate is 0");
+    waitFor("the brake", "status", "its restart limit is reached and its max_relocate is 0");
     assertThat(boot()).as("restarted once").isEqualTo(second);
     assertThat(LAB.record(GUEST).violations()).isZero();
-    assertThat(run("ha-manager", "why", SERVICE)).contains("ordered to restart");
+    assertThat(run("ha-manager", "why", SERVICE)).contains("requested to restart");
     run("touch", PAGE);
     waitFor("the guest that answers again", "probe", "healthy");
   }

@@ -54,7 +54,7 @@ record SlowGuest(TestLab lab, LabNode host, int seconds) {
 
   void assertTheLeaseHeld() {
     assertThat(lab.run(host, "cat", "/var/log/quorate/quorate-ha.log"))
-        .contains("asked to end")
+        .contains("shutdown requested")
         .doesNotContain("could not be refreshed", "the watchdog stays armed");
   }
 }

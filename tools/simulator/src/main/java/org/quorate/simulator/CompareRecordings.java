@@ -21,10 +21,10 @@ import picocli.CommandLine.Spec;
     description = "Compares the cluster file system with recordings of real pmxcfs clusters.",
     footer = {
       "",
-      "DIR holds NNNN-*.json messages, db/*.json and *.sqlite databases and",
-      "full-trace-*.jsonl.gz traces of what one node saw. Every message must be written",
-      "again with the same bytes; every process of a trace is replayed and must say the",
-      "same STATE, VERIFY and UPDATE, and come to the recorded databases.",
+      "DIR contains NNNN-*.json messages, db/*.json and *.sqlite databases, and",
+      "full-trace-*.jsonl.gz traces of single nodes. Every message must re-encode to the",
+      "same bytes; every process of a trace is replayed and must produce the same STATE,",
+      "VERIFY and UPDATE messages and the recorded databases.",
       "Exit 0: everything agrees; 1: something does not, or there is nothing to compare.",
       "",
       "Examples:",
@@ -47,7 +47,7 @@ final class CompareRecordings implements Callable<Integer> {
       description = "the recordings (default: ../shared/vectors beside the repository)")
   @Nullable Path directory;
 
-  @Option(names = "--all", description = "name every difference, not only the first 50")
+  @Option(names = "--all", description = "list every difference, not only the first 50")
   boolean all;
 
   @Override
@@ -79,7 +79,7 @@ final class CompareRecordings implements Callable<Integer> {
     tally.differences().stream().limit(named).forEach(text -> out.println("differs: " + text));
     long more = tally.differences().size() - named;
     if (more > 0) {
-      out.println("differs: " + more + " more; name them with --all");
+      out.println("differs: " + more + " more; list them with --all");
     }
     out.println(tally.allAgree() ? "everything agrees" : "NOT everything agrees");
     out.flush();

@@ -12,12 +12,12 @@ import picocli.CommandLine.Spec;
 /** The command {@code simulate rules}: HA rules beside recorded rule sets. */
 @Command(
     name = "rules",
-    description = "Compares what HA rules come to with recorded rule sets of the original.",
+    description = "Compares the evaluation of HA rules with rule sets recorded from Proxmox VE.",
     footer = {
       "",
-      "DIR holds *.json files, each with one case or a list of cases: rules and nodes, and",
-      "which rules are dropped, which follow, and what they mean for each service; or",
-      "services, and which of them are moved together.",
+      "DIR contains *.json files, each with one case or a list of cases: rules and nodes, with",
+      "the dropped rules, the implied rules and the constraints on each service; or",
+      "services, with those that are migrated together.",
       "Exit 0: everything agrees; 1: something differs; 2: DIR cannot be used.",
       "",
       "Examples:",

@@ -12,11 +12,12 @@ import picocli.CommandLine.Spec;
 /** The command {@code simulate scheduling}: node scores beside recorded ones. */
 @Command(
     name = "scheduling",
-    description = "Compares node scores and balancing motions with recorded ones of the original.",
+    description =
+        "Compares node scores and balancing migrations with those recorded from Proxmox VE.",
     footer = {
       "",
       "FILE is JSON with a list 'cases', each with nodes and their loads, a service to start,",
-      "motions to choose from, and what came out. Numbers are compared bit for bit.",
+      "candidate migrations, and the recorded result. Numbers are compared bit for bit.",
       "Exit 0: everything agrees; 1: something differs; 2: FILE cannot be used.",
       "",
       "Examples:",

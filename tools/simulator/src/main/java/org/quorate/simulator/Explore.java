@@ -32,15 +32,16 @@ import tools.jackson.databind.json.JsonMapper;
 /** The command {@code simulate explore}. */
 @Command(
     name = "explore",
-    description = "Tells what the loss of nodes would mean for a real cluster.",
+    description = "Forecasts the effect of node failures on a real cluster.",
     footer = {
       "",
       "PATH is a copy of a cluster's /etc/pve (or /etc/pve itself), or a tar archive of one.",
-      "The HA manager's own machines are run on it: which guests restart where, in which order,",
-      "in what time, and which cannot and why. Without --lose and --lose-site each node is lost",
+      "The HA manager's state machines run on it and show which guests fail over to which node, in",
+      "which order and when, and which cannot and why. Without --lose and --lose-site each"
+          + " node fails",
       "in turn.",
       "",
-      "Memory of the nodes is in no file: without --node-memory it is not looked at.",
+      "Node memory is not stored in /etc/pve, so it is checked only with --node-memory.",
       "",
       "Examples:",
       "  ./quorate simulate explore /etc/pve --lose node2",
@@ -62,24 +63,24 @@ final class Explore implements Callable<Integer> {
       names = "--lose",
       paramLabel = "NODE[,NODE]",
       split = ",",
-      description = "nodes that are lost together")
+      description = "nodes that fail together")
   List<String> lose = new ArrayList<>();
 
   @Option(
       names = "--lose-site",
       paramLabel = "NODE[,NODE]",
-      description = "the nodes of a site; each site given is lost by itself")
+      description = "the nodes of a site; each given site fails separately")
   List<String> sites = new ArrayList<>();
 
   @Option(
       names = {"--node-memory", "--node_memory"},
       paramLabel = "GIB|NODE=GIB[,…]",
-      description = "memory of the nodes: of all, or of those named")
+      description = "memory of all nodes, or of the named nodes")
   @Nullable String memory;
 
   @Option(
       names = {"--rounds"},
-      description = "daemons answer in rounds only, as where a foreign node is a member")
+      description = "daemons act only in fixed rounds, as in a cluster with Proxmox VE nodes")
   boolean rounds;
 
   @Option(
@@ -125,9 +126,9 @@ final class Explore implements Callable<Integer> {
       NodeName node = new NodeName(name.strip());
       if (!situation.members().containsKey(node)) {
         throw new InvalidInput(
-            "there is no node '"
+            "node '"
                 + node
-                + "' in this cluster; there are: "
+                + "' is not in this cluster; its nodes are: "
                 + String.join(
                     ", ", situation.members().keySet().stream().map(NodeName::value).toList()));
       }
@@ -164,7 +165,7 @@ final class Explore implements Callable<Integer> {
         return new EtcPveCopy(find(path), null);
       }
       if (!Files.isRegularFile(path)) {
-        throw new IOException("there is no '" + path + "'");
+        throw new IOException("'" + path + "' does not exist");
       }
       Path to = Files.createTempDirectory("quorate-explore");
       EtcPveCopy copy = new EtcPveCopy(to, to);
@@ -211,7 +212,7 @@ final class Explore implements Callable<Integer> {
                     new IOException(
                         "'"
                             + below
-                            + "' holds no copy of /etc/pve: a directory 'nodes' is missing"));
+                            + "' is not a copy of /etc/pve: the directory 'nodes' is missing"));
       }
     }
 

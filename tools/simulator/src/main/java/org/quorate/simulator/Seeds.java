@@ -18,7 +18,7 @@ final class Seeds {
       names = "--seeds",
       paramLabel = "N",
       defaultValue = "500",
-      description = "how many seeds (default: ${DEFAULT-VALUE})")
+      description = "number of seeds (default: ${DEFAULT-VALUE})")
   long seeds;
 
   @Option(
@@ -31,10 +31,12 @@ final class Seeds {
   @Option(names = "--seed", paramLabel = "S", description = "run only this seed")
   @Nullable Long seed;
 
-  @Option(names = "--trace", description = "with --seed: print everything that happens")
+  @Option(names = "--trace", description = "with --seed: print the full event trace")
   boolean trace;
 
-  @Option(names = "--all", description = "go on after a broken promise, and count them")
+  @Option(
+      names = "--all",
+      description = "continue after an invariant violation, and count the violations")
   boolean all;
 
   private final Map<String, Long> checks = new TreeMap<>();
@@ -91,7 +93,7 @@ final class Seeds {
     if (seed != null) {
       R report = kind.told(seed, trace, out::println);
       Result result = add(kind, report);
-      out.printf("seed %d: %s%n", result.seed(), result.violation().orElse("all well"));
+      out.printf("seed %d: %s%n", result.seed(), result.violation().orElse("passed"));
     } else {
       many(kind, out);
     }
@@ -99,7 +101,7 @@ final class Seeds {
     out.println("checks: " + checks);
     out.println("faults: " + faults);
     out.printf(
-        "%d broken promises; settled at most %s s after healing%n",
+        "%d invariant violations; settled at most %s s after healing%n",
         broken, kind.seconds(slowestMs));
     out.flush();
     return broken > 0 ? FOUND_A_VIOLATION : 0;
@@ -132,7 +134,7 @@ final class Seeds {
 
   /** The first one with its story. */
   private void tell(Kind<?> kind, Result result, PrintWriter out) {
-    out.printf("seed %d: %s%n", result.seed(), result.violation().orElse("all well"));
+    out.printf("seed %d: %s%n", result.seed(), result.violation().orElse("passed"));
     if (broken == 1) {
       kind.story(result.seed()).forEach(line -> out.println("  " + line));
     }

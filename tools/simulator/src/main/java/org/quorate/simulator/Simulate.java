@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** The command {@code simulate}. */
 @Command(
     name = "simulate",
-    description = "Runs the machines in simulated clusters with faults, or on recordings.",
+    description = "Runs the state machines in simulated clusters with faults, or on recordings.",
     mixinStandardHelpOptions = true,
     subcommands = {
       SimulateHa.class,

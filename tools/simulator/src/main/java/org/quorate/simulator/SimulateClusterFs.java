@@ -13,12 +13,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "clusterfs",
     description = {
-      "Runs the cluster file system's machines in simulated clusters of 2 to 7 nodes with faults,",
-      "and checks that nothing acknowledged is lost. Stops at the first seed that breaks a promise."
+      "Runs the cluster file system in simulated clusters of 2 to 7 nodes with faults, and"
+          + " checks that",
+      "no acknowledged write is lost. Stops at the first seed that violates an invariant."
     },
     footer = {
       "",
-      "Exit 0: all well; 1: a promise was broken.",
+      "Exit 0: passed; 1: an invariant was violated.",
       "",
       "Examples:",
       "  ./quorate simulate clusterfs --seeds 2000",

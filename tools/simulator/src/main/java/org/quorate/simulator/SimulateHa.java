@@ -13,13 +13,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ha",
     description = {
-      "Runs the HA manager's machines in simulated clusters of 3 to 5 nodes with faults, and"
-          + " checks",
-      "that no guest runs twice and none is given up. A broken promise is told with its story."
+      "Runs the HA manager in simulated clusters of 3 to 5 nodes with faults, and checks"
+          + " that no guest",
+      "runs twice or stays down. An invariant violation is printed with the events that led to it."
     },
     footer = {
       "",
-      "Exit 0: all well; 1: a promise was broken.",
+      "Exit 0: passed; 1: an invariant was violated.",
       "",
       "Examples:",
       "  ./quorate simulate ha --seeds 5000",

@@ -27,12 +27,12 @@ import picocli.CommandLine.Spec;
 /** The command {@code simulate scenario}. */
 @Command(
     name = "scenario",
-    description = "Runs recorded scenarios with the HA machines and compares what happens.",
+    description = "Runs recorded scenarios with the HA state machines and compares the events.",
     footer = {
       "",
-      "FILE is a scenario, or a directory of them (*.json, *.scenario). Where a file says what is",
-      "expected, every event must agree in order, time and meaning, and so must the",
-      "cluster at the end. Exit 0: all agree; 1: something differs or cannot be run.",
+      "FILE is a scenario, or a directory of them (*.json, *.scenario). If a file has expected",
+      "results, every event must agree in order, time and meaning, and so must the final",
+      "cluster state. Exit 0: all agree; 1: something differs or cannot be run.",
       "",
       "Examples:",
       "  ./quorate simulate scenario reboot1.json --events",
@@ -65,7 +65,7 @@ final class SimulateScenario implements Callable<Integer> {
 
   @Option(
       names = "--rewrite",
-      description = "write what happens into the files as what they expect (not into recordings)")
+      description = "update the expected results in the scenario files (not in recordings)")
   boolean rewrite;
 
   @Override

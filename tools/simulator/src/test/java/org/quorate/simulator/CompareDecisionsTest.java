@@ -87,7 +87,7 @@ class CompareDecisionsTest {
     assertThat(out.toString())
         .contains(
             "differs: pair: dropped lacks lonely more_resources_than_nodes",
-            "differs: pair: dropped has too much: lonely fewer_than_two_resources",
+            "differs: pair: dropped has extra entries: lonely fewer_than_two_resources",
             "0 of 1 rule cases");
     String vectors =
         file("vectors", SCHEDULING.replace("\"imbalance\": 1.0", "\"imbalance\": 1.5"));

@@ -30,7 +30,7 @@ class CompareRecordingsTest {
   @Test
   void aMissingOrEmptyDirectoryIsRefusedWithARemedy(@TempDir Path temp) {
     assertThat(simulate("recordings", temp.resolve("none").toString())).isEqualTo(1);
-    assertThat(err.toString()).contains("there is no directory", "give another directory");
+    assertThat(err.toString()).contains("does not exist", "give another directory");
     assertThat(simulate("recordings", temp.toString())).isEqualTo(1);
     assertThat(err.toString()).contains("there are no recordings in");
   }

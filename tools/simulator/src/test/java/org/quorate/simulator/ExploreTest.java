@@ -51,7 +51,7 @@ class ExploreTest {
   void eachNodeIsLostInTurn() {
     assertThat(explore("pve")).isZero();
     assertThat(out.toString())
-        .contains("If node1 dies now: 1 HA guest runs again", "If node2", "If node3")
+        .contains("If node1 fails now: 1 HA guest runs again", "If node2", "If node3")
         .contains("vm:102 (web2) on node1");
   }
 
@@ -60,7 +60,8 @@ class ExploreTest {
     assertThat(explore("pve", "--lose", "node2,node3")).isEqualTo(1);
     assertThat(out.toString())
         .contains(
-            "If node2 and node3 die now: the rest has 1 of the 2 votes needed, so there is no quorum");
+            "If node2 and node3 fail now: the remaining nodes have 1 of the 2 votes needed, so"
+                + " there is no quorum");
   }
 
   @Test
@@ -92,7 +93,7 @@ class ExploreTest {
             "1. vm:104 (db)",
             "2. vm:102 (web2)",
             "when vm:104 is ready (start order 'web')",
-            "probed by tcp:10.0.0.1:80: silence counts from");
+            "probed by tcp:10.0.0.1:80: the grace period ends after");
   }
 
   @Test
@@ -114,7 +115,7 @@ class ExploreTest {
     assertThat(err.toString().lines())
         .hasSize(3)
         .anyMatch(
-            line -> line.contains("there is no node 'node9' in this cluster; there are: node1"))
+            line -> line.contains("node 'node9' is not in this cluster; its nodes are: node1"))
         .anyMatch(line -> line.contains("is not a tar archive"));
   }
 

@@ -21,7 +21,7 @@ class ReplayTest {
   @Test
   void theSameSeedGivesTheSameTrace() {
     String first = simulate(0, "ha", "--seed", "7", "--trace");
-    assertThat(first).contains("node1 is up", "everything is healed", "all well");
+    assertThat(first).contains("node1 is up", "everything is healed", "passed");
     assertThat(simulate(0, "ha", "--seed", "7", "--trace")).isEqualTo(first);
   }
 
@@ -35,7 +35,7 @@ class ReplayTest {
   @Test
   void manySeedsAreCounted() {
     assertThat(simulate(0, "ha", "--seeds", "3", "--from", "10"))
-        .contains("3 seeds", "0 broken promises", "OneManager=");
+        .contains("3 seeds", "0 invariant violations", "OneManager=");
   }
 
   @Test

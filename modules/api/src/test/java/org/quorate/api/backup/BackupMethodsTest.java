@@ -167,7 +167,7 @@ class BackupMethodsTest {
     call(Verb.POST, every, Map.of("id", "two", "schedule", "22:30", "all", "1", "node", "node2"));
     assertThatThrownBy(
             () -> call(Verb.POST, every, Map.of("id", "x", "schedule", "never", "all", "1")))
-        .hasMessageContaining("is no schedule");
+        .hasMessageContaining("is not a valid schedule");
     LocalDateTime half = LocalDateTime.of(2026, 12, 19, 22, 30);
     assertThat(due(half.minusSeconds(9), half)).containsExactly("night");
     assertThat(due(half, half.plusSeconds(10))).isEmpty();

@@ -307,7 +307,7 @@ class DisclosureTest {
     String notices = "/cluster/quorate/notices";
     shows(get(ADMIN, notices), "datacenter.cfg", "storage.cfg", "100.conf");
     assertThat(get(CLUSTER_AUDITOR, notices)).doesNotContain("100.conf", "storage.cfg");
-    assertThat(get(ROOT, notices)).contains("'password…' stands outside a section");
+    assertThat(get(ROOT, notices)).contains("'password…' is outside a section");
   }
 
   @Test

@@ -95,7 +95,8 @@ class CrmCommandMethodsTest extends HaStory {
     write("ha/manager_status", "{\"disarm\":{\"mode\":\"ignore\",\"state\":\"disarming\"}}");
     assertThat(commands.steered(vm)).isFalse();
     assertThat(commands.managed(vm)).isTrue();
-    assertThat(commands.obstacle(vm)).hasValueSatisfying(why -> assertThat(why).contains("told"));
+    assertThat(commands.obstacle(vm))
+        .hasValueSatisfying(why -> assertThat(why).contains("has not yet reported to the cluster"));
     write(
         "nodes/node1/lrm_status",
         "{\"state\":\"wait_for_agent_lock\",\"mode\":\"disarm\",\"timestamp\":1,\"results\":{},\"unguarded\":1}");
@@ -104,7 +105,7 @@ class CrmCommandMethodsTest extends HaStory {
     assertThat(commands.obstacle(vm)).hasValueSatisfying(why -> assertThat(why).contains("quorum"));
     write("ha/manager_status", "not JSON");
     assertThatThrownBy(() -> commands.steered(vm))
-        .hasMessageContaining("ha/manager_status is not JSON");
+        .hasMessageContaining("ha/manager_status is not valid JSON");
   }
 
   @Test
@@ -123,7 +124,7 @@ class CrmCommandMethodsTest extends HaStory {
         """);
     ServiceId vm = ServiceId.parse("vm:100");
     assertThatThrownBy(() -> commands.move(vm, new NodeName("node2")))
-        .hasMessageContaining("a rule keeps it apart from vm:101 there");
+        .hasMessageContaining("a negative affinity rule separates it from vm:101 on that node");
     assertThat(directory.resolve("ha/crm_commands")).doesNotExist();
     assertThat(commands.move(vm, new NodeName("node1"))).isEmpty();
     assertThat(directory.resolve("ha/crm_commands")).hasContent("migrate vm:100 node1");
@@ -176,9 +177,9 @@ class CrmCommandMethodsTest extends HaStory {
     manage("100");
     write("ha/manager_status", status("error"));
     String move = RESOURCES + "/vm:100/migrate";
-    refused(Verb.POST, move, Map.of("node", "node2"), "set it to disabled");
+    refused(Verb.POST, move, Map.of("node", "node2"), "set its state to disabled");
     call(Verb.PUT, RESOURCES + "/vm:100", Map.of("state", "disabled"));
-    refused(Verb.POST, move, Map.of("node", "node2"), "clears that in its next round");
+    refused(Verb.POST, move, Map.of("node", "node2"), "clears the error in its next round");
   }
 
   @Test

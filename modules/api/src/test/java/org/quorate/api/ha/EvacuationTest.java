@@ -61,7 +61,7 @@ class EvacuationTest extends HaStory {
   void theOrderNamesWhoWillNotLeave() throws IOException {
     Map<String, Object> answer = row(call(Verb.POST, ENABLE, Map.of("action", "enable")));
     assertThat(answer.get("staying").toString())
-        .contains("sid=vm:202", "is not under HA")
+        .contains("sid=vm:202", "is not managed by HA")
         .contains("sid=vm:203", "eject it first")
         .doesNotContain("vm:201");
     assertThat(directory.resolve("ha/crm_commands")).hasContent("enable-node-maintenance node1\n");
@@ -72,12 +72,14 @@ class EvacuationTest extends HaStory {
     assertThat(lrm("active").get("status").toString()).startsWith("node1 (active, ");
     status("online", "\"node1\":{\"maintenance\":1}", "started");
     assertThat(lrm("active").get("status").toString())
-        .startsWith("node1 (entering maintenance, 3 guests left: 202 is not under HA, 203: ide2: ");
+        .startsWith(
+            "node1 (entering maintenance, 3 guests left: 202 is not managed by HA, 203: ide2: ");
     status("maintenance", "\"node1\":{\"maintenance\":1}", "migrate");
     Files.delete(directory.resolve("nodes/node1/qemu-server/201.conf"));
     runOnNode1("202", "203");
     assertThat(lrm("maintenance").get("status").toString())
-        .startsWith("node1 (entering maintenance, 2 guests left: 202 is not under HA, 203: ide2: ");
+        .startsWith(
+            "node1 (entering maintenance, 2 guests left: 202 is not managed by HA, 203: ide2: ");
   }
 
   @Test
@@ -86,7 +88,7 @@ class EvacuationTest extends HaStory {
     runOnNode1("202");
     Map<String, Object> row = lrm("maintenance");
     assertThat(row.get("status").toString())
-        .startsWith("node1 (maintenance mode, 1 guest left: 202 is not under HA, ");
+        .startsWith("node1 (maintenance mode, 1 guest left: 202 is not managed by HA, ");
     assertThat(row.get("guests-left").toString()).contains("sid=vm:202");
     runOnNode1();
     published.put("node1 quorate-guests", "{\"202\":{\"status\":\"stopped\"}}");

@@ -146,7 +146,7 @@ class FencingMethodsTest extends HaStory {
         .containsExactly("bmc");
     assertThat(call(Verb.GET, "/cluster/ha/status/current", Map.of()))
         .asString()
-        .contains("there is no node 'nod2'");
+        .contains("node 'nod2' does not exist");
 
     resources.files().tree().directories("nodes/nod2");
     assertThat(resources.files().fence().of(NODE2)).as("a removed node is no typo").hasSize(2);
@@ -206,12 +206,11 @@ class FencingMethodsTest extends HaStory {
   @ValueSource(strings = {"off", "cycle", "drill"})
   void powerIsNotCutUnderGuestsOrAtTheCostOfQuorum(String command) throws IOException {
     published.put("node2 " + PublishedStatus.GUESTS, "{\"101\":{\"status\":\"running\"}}");
-    refused(Verb.POST, OF_NODE2 + command, Map.of(), "guests run there (101)");
+    refused(Verb.POST, OF_NODE2 + command, Map.of(), "guests are running on it (101)");
     published.clear();
     resources.files().tree().directories("nodes/node2/qemu-server");
     write("nodes/node2/qemu-server/101.conf", "memory: 96\n");
-    refused(
-        Verb.POST, OF_NODE2 + command, Map.of(), "does not report whether its guests run (101)");
+    refused(Verb.POST, OF_NODE2 + command, Map.of(), "the state of its guests is unknown (101)");
     published.put("node2 " + PublishedStatus.GUESTS, "{\"101\":{\"status\":\"stopped\"}}");
     offline.add("node3");
     refused(Verb.POST, OF_NODE2 + command, Map.of(), "the cluster would lose quorum");

@@ -58,7 +58,7 @@ class GuestsThatAreDownTest extends HaStory {
         .contains("vm:100 (node1, " + state + ")", reason)
         .doesNotContain("(node1, started)");
     assertThat(why()).containsEntry("state", state);
-    assertThat(why().toString()).doesNotContain("a running guest is not moved");
+    assertThat(why().toString()).doesNotContain("a running guest is not migrated");
   }
 
   @Test
@@ -72,7 +72,7 @@ class GuestsThatAreDownTest extends HaStory {
   @Test
   void oneThatHasCrashedIsStarting() {
     guestIs("{\"status\":\"stopped\"}");
-    assertShown("starting", "does not run");
+    assertShown("starting", "is not running");
   }
 
   @Test
@@ -97,7 +97,7 @@ class GuestsThatAreDownTest extends HaStory {
     String waits = "{\"obstacles\":{\"no bridge\":[\"vm:100\"]},\"waiting\":[%s]}";
     published.put("node1 quorate-ha-starts", waits.formatted("\"vm:100\""));
     published.put("node2 quorate-ha-starts", waits.formatted(""));
-    assertThat(forecast()).isEqualTo("If node1 dies now: no HA guest has to be restarted.");
+    assertThat(forecast()).isEqualTo("If node1 fails now: no HA guest has to be restarted.");
   }
 
   @Test
@@ -112,11 +112,15 @@ class GuestsThatAreDownTest extends HaStory {
     AtomicLong nowNs = new AtomicLong();
     AdmissionControl admission =
         new AdmissionControl(resources.files(), cluster(), nowNs::get, MINUTE);
-    assertThat(admission.status()).startsWith("any 1 node may be lost");
+    assertThat(admission.status()).startsWith("the cluster tolerates 1 node failure");
     write(GUEST, "virtio0: local:100/vm-100-disk-0.raw\n");
-    assertThat(admission.status()).as("kept for a while").startsWith("any 1 node may be lost");
+    assertThat(admission.status())
+        .as("kept for a while")
+        .startsWith("the cluster tolerates 1 node failure");
     nowNs.addAndGet(MINUTE.toNanos());
-    assertThat(admission.status()).startsWith("no node may be lost").doesNotContain(" ago");
+    assertThat(admission.status())
+        .startsWith("the cluster cannot tolerate a node failure")
+        .doesNotContain(" ago");
   }
 
   @Test
@@ -124,10 +128,12 @@ class GuestsThatAreDownTest extends HaStory {
     AtomicLong nowNs = new AtomicLong();
     AdmissionControl admission =
         new AdmissionControl(resources.files(), cluster(), nowNs::get, MINUTE);
-    assertThat(admission.status()).startsWith("any 1 node may be lost");
+    assertThat(admission.status()).startsWith("the cluster tolerates 1 node failure");
     write("ha/manager_status", "{");
     nowNs.addAndGet(MINUTE.toNanos());
-    assertThat(admission.status()).startsWith("any 1 node").endsWith("(as of 60 s ago)");
+    assertThat(admission.status())
+        .startsWith("the cluster tolerates 1 node")
+        .endsWith("(as of 60 s ago)");
   }
 
   @Test
@@ -197,7 +203,7 @@ class GuestsThatAreDownTest extends HaStory {
     assertThat(forecast()).contains("1 HA guest runs again");
     published.put("node2 qdevice-vote", "0");
     assertThat(forecast())
-        .contains("the witness does not vote", "no quorum")
+        .contains("the QDevice does not vote", "no quorum")
         .doesNotContain("runs again");
   }
 

@@ -125,13 +125,13 @@ class HaFenceMethodsTest extends HaStory {
   void whatWouldNotBeObeyedIsRefused() throws IOException {
     String before = file();
     Map<String, String> good = Map.of("device", "x", "agent", "fence_apc", "nodes", "node1");
-    wrong(with(good, "device", "pdu"), "exists already");
+    wrong(with(good, "device", "pdu"), "already exists");
     wrong(with(good, "agent", "rm"), "is not a fence agent");
-    wrong(with(good, "agent", "fence_dummy"), "does not look at");
+    wrong(with(good, "agent", "fence_dummy"), "does not check");
     wrong(with(good, "nodes", "node9"), "node9");
     wrong(with(good, "options", "action=on"), "may not be set");
     wrong(with(good, "ip", "a\ndevice y fence_apc"), "control characters");
-    refused(Verb.DELETE, BMC, Map.of(), "there is no fence device 'bmc1'");
+    refused(Verb.DELETE, BMC, Map.of(), "fence device 'bmc1' does not exist");
     assertThat(file()).isEqualTo(before);
   }
 

@@ -38,7 +38,7 @@ class HaGroupMethodsTest extends HaStory {
 
   @Test
   void refusalsSayWhatIsWrong() {
-    refused(Verb.GET, GROUPS + "/none", Map.of(), "there is no HA group 'none'");
+    refused(Verb.GET, GROUPS + "/none", Map.of(), "HA group 'none' does not exist");
     refused(Verb.POST, GROUPS, Map.of("group", "a1"), "Parameter verification failed");
     refused(Verb.POST, GROUPS, Map.of("group", "a1", "nodes", "node9"), "Parameter verif");
     refused(Verb.POST, RESOURCES, Map.of("sid", "vm:100", "group", "none"), "Parameter verif");
@@ -58,7 +58,7 @@ class HaGroupMethodsTest extends HaStory {
     call(Verb.POST, GROUPS, Map.of("group", "a1", "nodes", "node1"));
     Map<String, String> rule =
         Map.of("rule", "r1", "type", "node-affinity", "resources", "vm:100", "nodes", "node1");
-    refused(Verb.POST, RULES, rule, "there are HA groups that are not rules yet");
+    refused(Verb.POST, RULES, rule, "some HA groups have not been migrated to rules yet");
     Files.delete(directory.resolve("ha/groups.cfg"));
     call(Verb.POST, RULES, rule);
     refused(
@@ -186,7 +186,7 @@ class HaGroupMethodsTest extends HaStory {
         .containsEntry("nodes", "node1:2,node2")
         .containsEntry("strict", 1);
     call(Verb.DELETE, RESOURCES + "/vm:100", Map.of());
-    refused(Verb.GET, RULES + "/ha-group-dbs", Map.of(), "there is no HA rule");
+    refused(Verb.GET, RULES + "/ha-group-dbs", Map.of(), "HA rule 'ha-group-dbs' does not exist");
     call(Verb.POST, RESOURCES, Map.of("sid", "vm:100", "group", "dbs"));
     assertThat(row(call(Verb.GET, RULES + "/ha-group-dbs", Map.of())))
         .containsEntry("nodes", "node1:2,node2");

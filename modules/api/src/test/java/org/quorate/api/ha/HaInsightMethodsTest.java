@@ -89,7 +89,7 @@ class HaInsightMethodsTest extends HaStory {
         .matches("vm:101 to be ready \\(guest agent ping, since 6\\d s\\), for ever .*'web'");
     assertThat((List<?>) why.get("probe"))
         .asString()
-        .contains("agent: suspect", "2 strikes, 3 are too many, next look in")
+        .contains("agent: suspect", "2 failed probes, 3 trigger recovery, next probe in")
         .contains("no answer", "restarted or relocated once");
     List<Map<String, Object>> rows =
         ((List<?>) call(Verb.GET, "/cluster/ha/status/current", Map.of()))
@@ -124,7 +124,7 @@ class HaInsightMethodsTest extends HaStory {
         .containsEntry("all-ha-guests-run", 1)
         .containsEntry("lost", List.of("node1"));
     assertThat(((List<?>) row(one.getFirst()).get("text")).getFirst().toString())
-        .startsWith("If node1 dies now: 1 HA guest runs again within");
+        .startsWith("If node1 fails now: 1 HA guest runs again within");
     assertThat((List<?>) call(Verb.GET, OWN + "/forecast", Map.of())).hasSize(2);
     node("node2", 2);
     List<?> tight = (List<?>) call(Verb.GET, OWN + "/forecast", Map.of("lose", "node1"));
@@ -141,7 +141,9 @@ class HaInsightMethodsTest extends HaStory {
         .filteredOn(row -> "capacity".equals(row.get("type")))
         .singleElement()
         .satisfies(
-            row -> assertThat(row.get("status").toString()).startsWith("any 1 node may be lost"));
+            row ->
+                assertThat(row.get("status").toString())
+                    .startsWith("the cluster tolerates 1 node failure"));
   }
 
   @Test
@@ -155,11 +157,18 @@ class HaInsightMethodsTest extends HaStory {
         Verb.POST,
         RESOURCES,
         Map.of("sid", "vm:101"),
-        "with vm:101 running the cluster cannot lose the promised 1 node any more");
+        "with vm:101 running, the cluster no longer tolerates the configured 1 node failure");
     call(Verb.POST, RESOURCES, Map.of("sid", "vm:101", "state", "stopped"));
     refused(
-        Verb.PUT, RESOURCES + "/vm:101", Map.of("state", "started"), "cannot lose the promised");
-    refused(Verb.PUT, RESOURCES + "/vm:101", Map.of("delete", "state"), "cannot lose the promised");
+        Verb.PUT,
+        RESOURCES + "/vm:101",
+        Map.of("state", "started"),
+        "no longer tolerates the configured");
+    refused(
+        Verb.PUT,
+        RESOURCES + "/vm:101",
+        Map.of("delete", "state"),
+        "no longer tolerates the configured");
     write("quorate.cfg", "ha: absorb=1\n");
     call(Verb.PUT, RESOURCES + "/vm:101", Map.of("state", "started"));
     assertThat(row(call(Verb.GET, OWN + "/capacity", Map.of())))

@@ -60,11 +60,11 @@ class HaMethodsTest extends HaStory {
 
   @Test
   void refusalsSayWhatIsWrongAndChangeNothing() {
-    refused(Verb.POST, RESOURCES, Map.of("sid", "vm:101"), "there is no guest 'vm:101'");
+    refused(Verb.POST, RESOURCES, Map.of("sid", "vm:101"), "guest 'vm:101' does not exist");
     refused(Verb.PUT, RESOURCES + "/vm:100", Map.of("state", "started"), "not under HA");
     refused(Verb.DELETE, RESOURCES + "/vm:100", Map.of(), "not under HA");
     call(Verb.POST, RESOURCES, Map.of("sid", "vm:100"));
-    refused(Verb.POST, RESOURCES, Map.of("sid", "vm:100"), "is under HA management already");
+    refused(Verb.POST, RESOURCES, Map.of("sid", "vm:100"), "is already under HA management");
     refused(
         Verb.PUT,
         RESOURCES + "/vm:100",
@@ -155,7 +155,15 @@ class HaMethodsTest extends HaStory {
         "vm:999",
         "nodes",
         "node1");
-    wrong("nodes", "no node 'node9'", "type", node, "resources", "vm:100", "nodes", "node9");
+    wrong(
+        "nodes",
+        "node 'node9' is not in this cluster",
+        "type",
+        node,
+        "resources",
+        "vm:100",
+        "nodes",
+        "node9");
     wrong("nodes", "missing", "type", node, "resources", "vm:100");
     wrong("affinity", "missing", "type", resource, "resources", "vm:100,vm:101");
     wrong("nodes", "is not a property", "type", resource, "resources", "vm:100", "nodes", "node1");
@@ -174,8 +182,16 @@ class HaMethodsTest extends HaStory {
         RULES,
         Map.of(
             "rule", "new", "type", resource, "resources", "vm:100,vm:101", "affinity", "negative"));
-    wrong("rule", "there is a rule", "type", node, "resources", "vm:100", "nodes", "node1");
-    refused(Verb.PUT, RULES + "/other", Map.of("type", resource), "there is no HA rule 'other'");
+    wrong(
+        "rule",
+        "a rule with this name already exists",
+        "type",
+        node,
+        "resources",
+        "vm:100",
+        "nodes",
+        "node1");
+    refused(Verb.PUT, RULES + "/other", Map.of("type", resource), "HA rule 'other' does not exist");
     refused(
         Verb.PUT,
         RULES + "/new",
@@ -203,7 +219,7 @@ class HaMethodsTest extends HaStory {
     List<Map<String, Object>> rows =
         ((List<?>) call(Verb.GET, RULES, Map.of())).stream().map(HaMethodsTest::row).toList();
     assertThat(rows).extracting(row -> row.get("rule")).containsExactly("broken", "pair", "never");
-    assertThat(rows.getFirst()).containsEntry("problem", "it lacks 'nodes'; add it");
+    assertThat(rows.getFirst()).containsEntry("problem", "option 'nodes' is missing; add it");
     assertThat(String.valueOf(rows.get(2).get("problem"))).contains("other rules keep together");
     call(Verb.DELETE, RULES + "/broken", Map.of());
     assertThat((List<?>) call(Verb.GET, RULES, Map.of())).hasSize(2);
@@ -338,7 +354,7 @@ class HaMethodsTest extends HaStory {
     call(Verb.POST, RESOURCES, Map.of("sid", "vm:100", "state", "ignored"));
     assertThatThrownBy(() -> resources.refuseUnmanaged(vm))
         .hasMessageContaining("its requested state is ignored")
-        .hasMessageContaining("'ha-manager set vm:100 --state started' takes it up");
+        .hasMessageContaining("'ha-manager set vm:100 --state started' to manage it again");
     call(Verb.PUT, RESOURCES + "/vm:100", Map.of("state", "started"));
     resources.refuseUnmanaged(vm);
     Files.createDirectories(directory.resolve("nodes/node2/lxc"));
@@ -346,17 +362,14 @@ class HaMethodsTest extends HaStory {
         directory.resolve("nodes/node1/qemu-server/100.conf"),
         directory.resolve("nodes/node2/lxc/100.conf"));
     refused(
-        Verb.POST,
-        RESOURCES,
-        Map.of("sid", "ct:100"),
-        "take it out with 'ha-manager remove vm:100'");
+        Verb.POST, RESOURCES, Map.of("sid", "ct:100"), "remove it with 'ha-manager remove vm:100'");
     call(Verb.DELETE, RESOURCES + "/vm:100", Map.of());
     assertThatThrownBy(() -> call(Verb.POST, RESOURCES, Map.of("sid", "ct:100")))
         .isInstanceOfSatisfying(
             ApiException.class,
             refusal ->
                 assertThat(refusal.errors().get("sid"))
-                    .contains("Quorate runs virtual machines and no containers"));
+                    .contains("Quorate does not support containers"));
   }
 
   @Test
@@ -387,7 +400,8 @@ class HaMethodsTest extends HaStory {
             ApiException.class,
             refusal ->
                 assertThat(refusal.errors().get("resources"))
-                    .contains("its guest is gone: take it out with 'ha-manager remove vm:102'"));
+                    .contains(
+                        "its guest no longer exists: remove it with 'ha-manager remove vm:102'"));
     call(Verb.DELETE, RESOURCES + "/vm:101", Map.of());
     assertThat(row(call(Verb.GET, RULES + "/web", Map.of())))
         .containsEntry("resources", "vm:100,vm:999");

@@ -42,14 +42,15 @@ class HaProbeMethodsTest extends HaStory {
 
   @Test
   void whatIsNoProbeIsRefused() throws IOException {
-    refused(Verb.PUT, PROBE, Map.of("check", "delay:5"), "a delay shows no health");
-    refused(Verb.PUT, PROBE, Map.of("check", "ping"), "is no probe: give agent");
-    refused(Verb.PUT, PROBE, Map.of(), "nothing is to be changed");
+    refused(
+        Verb.PUT, PROBE, Map.of("check", "delay:5"), "a delay cannot be used as a health check");
+    refused(Verb.PUT, PROBE, Map.of("check", "ping"), "is not a valid probe: use agent");
+    refused(Verb.PUT, PROBE, Map.of(), "nothing to change");
     refused(Verb.PUT, PROBE, Map.of("delete", "color"), "Parameter verification failed");
-    refused(Verb.PUT, PROBE, Map.of("delete", "check"), "it lacks 'check'");
+    refused(Verb.PUT, PROBE, Map.of("delete", "check"), "option 'check' is missing");
     refused(Verb.PUT, PROBE, Map.of("strikes", "1"), "Parameter verification failed");
     refused(
-        Verb.POST, PROBES, Map.of("sid", "vm:100", "check", "agent"), "has a probe already: use");
+        Verb.POST, PROBES, Map.of("sid", "vm:100", "check", "agent"), "already has a probe: use");
     refused(Verb.POST, PROBES, Map.of("sid", "vm:200", "check", "agent"), "not under HA");
   }
 
@@ -62,9 +63,9 @@ class HaProbeMethodsTest extends HaStory {
          "check":"tcp:10.0.0.7:80","since":1790000000,"reason":"the network"}],"actions":[]}
         """);
     assertThat(row(call(Verb.GET, PROBE, Map.of())))
-        .containsEntry("health", "braked, 3 strikes: the network")
+        .containsEntry("health", "braked, 3 failed probes: the network")
         .containsEntry("node", "node1");
     assertThat(String.valueOf(call(Verb.GET, "/cluster/ha/status/current", Map.of())))
-        .contains("vm:100 (node1, braked, 3 strikes: the network)");
+        .contains("vm:100 (node1, braked, 3 failed probes: the network)");
   }
 }

@@ -30,8 +30,16 @@ class HaSiteMethodsTest extends HaStory {
   @Test
   void aNodeIsAtOneSiteAndANameMeansOneThing() {
     east();
-    refused(Verb.POST, SITES, Map.of("site", "west", "nodes", "node1"), "is at site 'east'");
-    refused(Verb.POST, SITES, Map.of("site", "west", "nodes", "node9"), "no node 'node9'");
+    refused(
+        Verb.POST,
+        SITES,
+        Map.of("site", "west", "nodes", "node1"),
+        "already belongs to site 'east'");
+    refused(
+        Verb.POST,
+        SITES,
+        Map.of("site", "west", "nodes", "node9"),
+        "node 'node9' is not in this cluster");
     refused(Verb.POST, SITES, Map.of("site", "node1", "nodes", "node1"), "is a node");
     refused(Verb.POST, SITES, Map.of("site", "east", "nodes", "node1"), "already");
     refused(Verb.PUT, SITES + "/west", Map.of("nodes", "node1"), "no site 'west'");

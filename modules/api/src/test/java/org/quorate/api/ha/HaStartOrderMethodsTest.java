@@ -68,6 +68,6 @@ class HaStartOrderMethodsTest extends HaStory {
         ORDER,
         Map.of("rule", "app", "resources", "vm:101", "after", "vm:7"),
         "'vm:7' is not under HA management: add it with 'ha-manager add vm:7'");
-    refused(Verb.DELETE, ORDER + "/nope", Map.of(), "there is no start order 'nope'");
+    refused(Verb.DELETE, ORDER + "/nope", Map.of(), "start order rule 'nope' does not exist");
   }
 }

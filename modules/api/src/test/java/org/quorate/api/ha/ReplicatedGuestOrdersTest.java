@@ -80,7 +80,7 @@ class ReplicatedGuestOrdersTest extends HaStory {
         Verb.POST,
         RESOURCES + "/vm:101/migrate",
         Map.of("node", "node3"),
-        "vm:100, which cannot follow");
+        "vm:100, which cannot be migrated with it");
   }
 
   @Test

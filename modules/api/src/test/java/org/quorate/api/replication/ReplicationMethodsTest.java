@@ -164,7 +164,7 @@ class ReplicationMethodsTest {
     assertThatThrownBy(() -> create("102-0", "node2")).hasMessageContaining("does not exist");
     assertThatThrownBy(() -> create("web", "node2")).hasMessageContaining("100-0");
     assertThatThrownBy(() -> call(Verb.PUT, JOBS + "/100-0", Map.of("schedule", "soon")))
-        .hasMessageContaining("no schedule");
+        .hasMessageContaining("not a valid schedule");
     assertThatThrownBy(() -> call(Verb.DELETE, JOBS + "/101-0", Map.of()))
         .hasMessageContaining("no such replication job");
   }

@@ -108,7 +108,7 @@ class StorageMethodsTest {
 
     var reply = client.send("DELETE", LOCAL + "/prunebackups?prune-backups=keep-last%3D1", null);
 
-    assertThat(reply.reason()).contains("its content lacks 'backup'");
+    assertThat(reply.reason()).contains("not configured for content type 'backup'");
     assertThat(older).exists();
   }
 
@@ -142,7 +142,7 @@ class StorageMethodsTest {
     assertThat(upload(form("a.iso", "abd", sum(SHA1_OF_ABC).split("\0"))).reason())
         .contains("checksum mismatch");
     assertThat(upload(form("a.exe", "abc", "content", "iso")).reason())
-        .contains("'a.exe' cannot be of content 'iso'");
+        .contains("'a.exe' does not have a valid file extension for content type 'iso'");
     assertThat(upload(form("a.iso", "abc", "content", "vztmpl")).status())
         .isGreaterThanOrEqualTo(400);
     assertThat(upload(form("a.iso", "abc", "other", "iso")).status()).isEqualTo(400);

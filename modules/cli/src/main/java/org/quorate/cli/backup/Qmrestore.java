@@ -12,7 +12,7 @@ public final class Qmrestore implements Program {
   @Override
   public CommandSpec spec(CommandSession session, List<String> arguments) {
     return ApiCommand.of("qmrestore", Verb.POST, "/nodes/{node}/qemu")
-        .described("Make a VM from a backup.")
+        .described("Restore a VM from a backup.")
         .arguments("archive", "vmid")
         .offering("force", "storage", "unique", "start", "pool")
         .converted("archive", Qmrestore::archive)

@@ -50,14 +50,14 @@ public final class BesideCommands implements Program {
     CommandSpec program =
         Commands.group(
             "quorate",
-            "Quorate beside Proxmox VE: recovery in seconds.",
+            "Quorate's HA manager for Proxmox VE hosts: failover in seconds.",
             "quorate ha takeover",
             "quorate ha status");
     CommandSpec ha =
         Commands.group(
             "ha",
-            "The HA manager of this host, and what it decides. Resources are kept with 'ha-manager'"
-                + " as ever.",
+            "Switch and inspect the HA manager of this host. Use 'ha-manager' to manage HA"
+                + " resources, as before.",
             "quorate ha takeover",
             "quorate ha status",
             "quorate ha fence",
@@ -78,7 +78,7 @@ public final class BesideCommands implements Program {
   private CommandSpec completion(CommandSession session) {
     return Commands.command(
         "completion",
-        "Print the tab completion for bash, which the package installs.",
+        "Print the bash completion script that the package installs.",
         parsed -> {
           session.out().println(BashCompletion.script("quorate", spec(session, List.of())));
           return 0;
@@ -100,8 +100,8 @@ public final class BesideCommands implements Program {
     CommandSpec spec =
         Commands.command(
             "takeover",
-            "Quorate's HA manager looks after a node; its guests run on. Everything that is against"
-                + " it is said first, and nothing is changed then.",
+            "Switch a node to Quorate's HA manager; its guests keep running. All preconditions"
+                + " are checked first, and nothing is changed if one fails.",
             parsed -> {
               if (isElsewhere(parsed)) {
                 return elsewhere(parsed, "takeover");
@@ -111,14 +111,14 @@ public final class BesideCommands implements Program {
             },
             "quorate ha takeover",
             "quorate ha takeover pve2");
-    return spec.addPositional(node("whose HA changes hands; by default this one"));
+    return spec.addPositional(node("whose HA manager is switched (default: this node)"));
   }
 
   private CommandSpec giveback(CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "giveback",
-            "Proxmox VE's HA manager looks after a node again; its guests run on.",
+            "Switch a node back to Proxmox VE's HA manager; its guests keep running.",
             parsed -> {
               if (isElsewhere(parsed)) {
                 return parsed.hasMatchedOption(FORCE)
@@ -132,9 +132,9 @@ public final class BesideCommands implements Program {
             "quorate ha giveback pve2");
     spec.addOption(
         OptionSpec.builder(FORCE)
-            .description("Also without quorum, and while guests are on their way.")
+            .description("Switch even without quorum, or while guests are being migrated.")
             .build());
-    return spec.addPositional(node("whose HA changes hands; by default this one"));
+    return spec.addPositional(node("whose HA manager is switched (default: this node)"));
   }
 
   private static PositionalParamSpec node(String description) {
@@ -173,9 +173,9 @@ public final class BesideCommands implements Program {
     CommandSpec spec =
         Commands.command(
             "without",
-            "Says that a node is off, when this one waits for it. A host that comes back and has"
-                + " quorum by a QDevice alone starts no guests until then: they may run on the"
-                + " other one. Look at its power first.",
+            "Confirm that a node that this node waits for is powered off. A host that rejoins"
+                + " and has quorum only through the QDevice starts no guests until then, because they"
+                + " may be running on the other host. Check its power state first.",
             parsed -> {
               host.withoutNode(parsed.matchedPositionalValue(0, ""));
               return 0;
@@ -187,15 +187,15 @@ public final class BesideCommands implements Program {
             .arity("1")
             .type(String.class)
             .paramLabel("NODE")
-            .description("that is off")
+            .description("that is powered off")
             .build());
   }
 
   private CommandSpec fence(CommandSession session) {
     return Commands.command(
         "fence",
-        "Asks each node's fence devices for its power, which changes nothing: a device that does"
-            + " not answer will not help either when the node is lost.",
+        "Query the power state of every node from its fence devices, without changing it. A"
+            + " device that does not respond cannot fence its node after a failure.",
         parsed -> host.askFenceDevices(session.out()::println) ? 0 : 1,
         "quorate ha fence");
   }

@@ -29,7 +29,7 @@ record ProcessTerminal(PrintStream out, PrintStream err, BesideProxmoxVe host)
 
   @Override
   public String secret(String prompt) {
-    throw new IllegalStateException("no command here asks for a secret");
+    throw new IllegalStateException("these commands do not prompt for secrets");
   }
 
   @Override

@@ -17,8 +17,8 @@ import org.quorate.model.local.LocalFrame.Kind;
 /** One command line's session: sends it, then carries output here and, when asked, input there. */
 final class ClientSession {
   static final String CUT_SHORT =
-      "quorate-api ended before the command did; what it began may still be going on (see its task"
-          + " log)";
+      "quorate-api exited before the command finished; the operation may still be running"
+          + " (see its task log)";
 
   private static final int CHUNK = 8192;
 

@@ -35,7 +35,7 @@ final class ClientTraining {
         Files.deleteIfExists(directory);
       }
     } catch (IOException failed) {
-      return Client.cannotRun("quorate", "training failed: " + failed.getMessage());
+      return Client.cannotRun("quorate", "AOT training failed: " + failed.getMessage());
     }
   }
 

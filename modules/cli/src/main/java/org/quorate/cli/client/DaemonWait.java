@@ -46,10 +46,10 @@ final class DaemonWait {
     }
     return Client.cannotRun(
         argv.getFirst(),
-        "quorate-api does not answer at "
+        "cannot connect to quorate-api at "
             + socket
-            + ": start it with 'systemctl start quorate-api'"
-            + " (needs root), its log says why it ended");
+            + ": start it with 'systemctl start quorate-api' (as root), and check its log for why"
+            + " it stopped");
   }
 
   private static void pause() {

@@ -23,13 +23,14 @@ import picocli.CommandLine.ParseResult;
 /** {@code quorate fence}, on Quorate's nodes and beside Proxmox VE. */
 public final class FenceCommands {
   private static final String ROOT = "/cluster/ha/quorate/fencing";
-  private static final String FORCE = "Also if guests run there or quorum would be lost.";
+  private static final String FORCE =
+      "Proceed even if guests are running on the node or quorum would be lost.";
 
   private final CommandSession session;
   private final CommandSpec group =
       Commands.group(
           "fence",
-          "The nodes' fence devices and power.",
+          "Manage fence devices and node power.",
           "quorate fence list",
           "quorate fence test node2",
           "quorate fence drill node2");
@@ -62,49 +63,51 @@ public final class FenceCommands {
             .example("quorate fence options node2 --delay 10"));
     add(
         "status",
-        "Ask a node's fence devices for its power. Exits with 1 if one does not answer.",
+        "Query a node's power state from its fence devices. Exits with 1 if a device does"
+            + " not respond.",
         Verb.GET,
         FenceText::answers);
     add(
         "test",
-        "Check a node's fence devices; nothing is switched. A device is used once it has reported"
-            + " 'on' while the node is online. Exits with 1 if one fails.",
+        "Test a node's fence devices without changing its power state. A device is used for"
+            + " fencing once it has reported 'on' while the node is online. Exits with 1 if a device fails.",
         Verb.POST,
         FenceText::answers);
   }
 
   private void addSwitching() {
-    add("on", "Switch a node on.", Verb.POST, FenceText::switched);
+    add("on", "Power a node on.", Verb.POST, FenceText::switched);
     add(
         "off",
-        "Cut a node's power, without a shutdown. It stays off.",
+        "Power a node off without a shutdown. It stays off.",
         Verb.POST,
         FenceText::switched,
         flag("--force", FORCE));
     add(
         "cycle",
-        "Cut a node's power, without a shutdown, and switch it on again.",
+        "Power-cycle a node without a shutdown.",
         Verb.POST,
         FenceText::switched,
         flag("--force", FORCE));
     add(
         "confirm",
-        "Confirm that a lost node is powered off, so that its guests are recovered. If it still"
-            + " runs, they run twice and destroy their disks.",
+        "Confirm that a failed node is powered off, so that its guests are recovered. If it"
+            + " is still running, they run twice and corrupt their disks.",
         Verb.POST,
         FenceText::confirmed,
-        flag("--yes", "Do not ask."));
+        flag("--yes", "Do not ask for confirmation."));
     add(
         "drill",
-        "Let the fence device of an empty node cut its power once, report the seconds, and switch"
-            + " it on again. Without a device, its watchdog resets it.",
+        "Test fencing on a node without guests: power it off with its fence device, report"
+            + " how long that took, and power it on again. Without a fence device, its watchdog resets it.",
         Verb.POST,
         FenceText::switched,
         flag("--watchdog", "Test the watchdog instead of a fence device."),
         OptionSpec.builder("--device")
             .type(String.class)
             .paramLabel("<name>")
-            .description("Test this device and the others of its priority, not the first priority.")
+            .description(
+                "Test this device and the others of its priority instead of the first priority.")
             .build());
   }
 
@@ -170,7 +173,8 @@ public final class FenceCommands {
     session
         .err()
         .print(
-            "If %s still runs, its guests will run twice and destroy their disks.\nType the node's name to confirm that it is powered off: "
+            ("If %s is still running, its guests will run twice and corrupt their disks.\nType"
+                    + " the node's name to confirm that it is powered off: ")
                 .formatted(node));
     session.err().flush();
     String typed =

@@ -88,7 +88,7 @@ final class FenceText {
       String power = Rows.text(row, "power");
       String said =
           switch (power) {
-            case "" -> "not asked";
+            case "" -> "not queried";
             case "unknown" -> "power unknown, " + Rows.text(row, "detail");
             default -> "power " + power + " in " + Rows.text(row, "seconds") + " s";
           };
@@ -117,23 +117,21 @@ final class FenceText {
       session
           .out()
           .println(
-              "%s stopped feeding its watchdog %s, which has to fire within %s s"
+              "%s stopped feeding its watchdog %s, which must reset it within %s s"
                   .formatted(node, cell(done, "watchdog"), cell(done, "timeout-seconds")));
     }
     if (done.containsKey("off-seconds")) {
       session
           .out()
           .println(
-              "%s was switched off by %s and read back after %s s"
+              "%s was powered off by %s, confirmed after %s s"
                   .formatted(node, switches, cell(done, "off-seconds")));
     }
     if (done.containsKey("left-seconds")) {
-      session
-          .out()
-          .println(node + " had left the cluster after " + cell(done, "left-seconds") + " s");
+      session.out().println(node + " left the cluster after " + cell(done, "left-seconds") + " s");
     }
     if (Rows.text(done, "power").equals("on")) {
-      session.out().println(node + " was switched on by " + switches);
+      session.out().println(node + " was powered on by " + switches);
     }
     return 0;
   }

@@ -45,7 +45,10 @@ final class CapacityWarning {
       session
           .err()
           .println(
-              "warning: whether " + sid + " can fail over is not known: " + unknown.getMessage());
+              "warning: cannot determine whether "
+                  + sid
+                  + " can fail over: "
+                  + unknown.getMessage());
     }
   }
 

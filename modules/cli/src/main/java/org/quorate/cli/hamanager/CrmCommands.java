@@ -21,7 +21,7 @@ final class CrmCommands {
     CommandSpec crm =
         Commands.group(
             "crm-command",
-            "Orders for the HA manager: they are queued and done in its next round.",
+            "Queue a command for the HA manager, which executes it in its next round.",
             "ha-manager crm-command migrate vm:100 node2",
             "ha-manager crm-command stop vm:100 60",
             "ha-manager crm-command node-maintenance enable node1",
@@ -46,15 +46,17 @@ final class CrmCommands {
     CommandSpec maintenance =
         Commands.group(
             "node-maintenance",
-            "Empties a node of its guests, or lets them come back.",
+            "Enable or disable maintenance mode on a node.",
             "ha-manager crm-command node-maintenance enable node1",
             "ha-manager crm-command node-maintenance disable node1");
     Commands.add(
         maintenance,
         session,
         arguments,
-        maintenance("enable", "Move the node's guests away, those that run without a pause."),
-        maintenance("disable", "Let the node's guests come back."));
+        maintenance(
+            "enable",
+            "Enable maintenance mode: migrate the node's HA guests to other nodes, running guests live."),
+        maintenance("disable", "Disable maintenance mode: the node's HA guests migrate back."));
     crm.addSubcommand("node-maintenance", maintenance);
     return crm;
   }
@@ -69,9 +71,9 @@ final class CrmCommands {
             .out()
             .println(
                 one.get("sid")
-                    + " will not leave "
+                    + " will not be migrated from "
                     + order.get("node")
-                    + " by itself: "
+                    + " automatically: "
                     + (reason.startsWith("is ") ? "it " : "")
                     + reason);
       }

@@ -21,7 +21,7 @@ public final class HaManager implements Program {
     CommandSpec program =
         Commands.group(
             "ha-manager",
-            "High availability: resources, state and evidence.",
+            "Manage high availability (HA) resources and show their status.",
             "ha-manager add vm:100 --state started",
             "ha-manager status",
             "ha-manager set vm:100 --state stopped",

@@ -35,10 +35,12 @@ final class MigrationCommands {
       List<String> names =
           blockers.stream().map(one -> String.valueOf(((Map<?, ?>) one).get("sid"))).toList();
       throw ApiException.failed(
-          target
-              + " is not possible: a rule keeps it apart from "
+          "cannot migrate "
+              + target
+              + ": a negative affinity rule separates it from "
               + String.join(", ", names)
-              + ", which is there; move that first or change the rule ('ha-manager rules list')");
+              + ", which is on that node. Migrate that resource first, or change the rule"
+              + " ('ha-manager rules list')");
     }
     if (motion.get("comigrated-resources") instanceof List<?> followers) {
       session
@@ -47,7 +49,7 @@ final class MigrationCommands {
               target
                   + ": "
                   + String.join(", ", followers.stream().map(String::valueOf).toList())
-                  + " will come along, as a rule keeps them together");
+                  + " will be migrated too, because of a positive affinity rule");
     }
     return 0;
   }

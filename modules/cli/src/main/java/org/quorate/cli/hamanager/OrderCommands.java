@@ -20,7 +20,7 @@ final class OrderCommands {
     CommandSpec order =
         Commands.group(
             "order",
-            "Which resources start after others are ready.",
+            "Manage start order rules, which start resources after others are ready.",
             "ha-manager order add web-after-db --resources vm:101 --after vm:100 --ready agent",
             "ha-manager order list",
             "ha-manager order remove web-after-db");
@@ -50,7 +50,7 @@ final class OrderCommands {
           session
               .out()
               .println(
-                  "%s: %s after %s (%s), at most %s s"
+                  "%s: %s after %s (%s), timeout %s s"
                       .formatted(
                           row.get("rule"),
                           row.get("resources"),

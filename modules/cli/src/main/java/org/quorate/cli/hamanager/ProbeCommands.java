@@ -22,7 +22,7 @@ final class ProbeCommands {
     CommandSpec probes =
         Commands.group(
             "probe",
-            "Guests that are restarted or relocated when they run and do not answer.",
+            "Manage health probes, which restart or relocate running guests that stop responding.",
             "ha-manager probe add vm:100 agent",
             "ha-manager probe add vm:101 http://10.0.0.7:8080/health --interval 5 --restarts 2",
             "ha-manager probe list");

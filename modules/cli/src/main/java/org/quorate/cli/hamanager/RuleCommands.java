@@ -18,7 +18,7 @@ final class RuleCommands {
     CommandSpec rules =
         Commands.group(
             "rules",
-            "Which nodes resources prefer, and which stay together or apart.",
+            "Manage node affinity and resource affinity rules.",
             "ha-manager rules add node-affinity web --resources vm:100,vm:101"
                 + " --nodes node1:2,node2",
             "ha-manager rules add resource-affinity dbs --resources vm:200,vm:201"
@@ -32,7 +32,7 @@ final class RuleCommands {
             .example("ha-manager rules list --resource vm:100")
             .show(RulesText::list),
         ApiCommand.of("config", Verb.GET, RULES)
-            .described("The HA rules as their file has them.")
+            .described("Show the HA rules as they are configured.")
             .show(RulesText::config),
         ApiCommand.of("add", Verb.POST, RULES)
             .arguments("type", "rule")

@@ -20,7 +20,7 @@ final class SiteCommands {
     CommandSpec site =
         Commands.group(
             "site",
-            "Which nodes stand together.",
+            "Manage sites: groups of nodes at the same location.",
             "ha-manager site add east --nodes node1,node2,node3",
             "ha-manager site list",
             "ha-manager forecast --lose east");

@@ -23,7 +23,8 @@ final class StatusCommand {
     CommandSpec spec =
         Commands.command(
             "status",
-            "Quorum, master, nodes, guests, lost nodes, and what the cluster can still bear.",
+            "Show the HA status: quorum, master, nodes, guests, failed nodes and how many node"
+                + " failures the cluster tolerates.",
             parsed -> run(session, parsed),
             "ha-manager status",
             "ha-manager status --verbose",
@@ -35,7 +36,7 @@ final class StatusCommand {
             .fallbackValue("1")
             .paramLabel("<0|1>")
             .description(
-                "Also guests whose probes are answered, and the master's and the nodes' own records.")
+                "Also show guests with healthy probes, and the raw status of the master and of each node.")
             .build());
     spec.addOption(Options.outputFormat());
     return spec;

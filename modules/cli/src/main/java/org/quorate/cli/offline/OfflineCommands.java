@@ -40,13 +40,13 @@ public final class OfflineCommands {
   }
 
   private static CommandSpec quorate() {
-    return Commands.group("quorate", "Quorate's own commands, without quorate-api.")
+    return Commands.group("quorate", "Quorate-specific commands that work without quorate-api.")
         .addSubcommand(
             CheckGuestsCommand.NAME, CheckGuestsCommand.spec(() -> System.out, () -> Path.of("")));
   }
 
   private static CommandSpec pvecm() {
-    CommandSpec pvecm = Commands.group("pvecm", "The cluster, without quorate-api.");
+    CommandSpec pvecm = Commands.group("pvecm", "Cluster commands that work without quorate-api.");
     QuorumCommands.add(pvecm, System.out, () -> "");
     return pvecm;
   }

@@ -21,7 +21,7 @@ final class CephText {
   static int health(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     List<?> checks = list(answer);
     if (checks.isEmpty()) {
-      session.out().println("Ceph is well.");
+      session.out().println("Ceph is healthy.");
     }
     for (Object check : checks) {
       Map<?, ?> one = map(check);

@@ -35,7 +35,7 @@ final class CreateCommand {
     CommandSpec spec =
         Commands.command(
             "create",
-            "Make one.",
+            "Create it on this node.",
             parsed -> {
               String node = session.node().value();
               Map<String, String> given = new LinkedHashMap<>();
@@ -51,7 +51,10 @@ final class CreateCommand {
             },
             "pveceph " + kind + " create");
     spec.addOption(
-        Options.option(variable, NAME, "Its name; " + (usual.isEmpty() ? "the node's" : usual)));
+        Options.option(
+            variable,
+            NAME,
+            "The name (default: " + (usual.isEmpty() ? "the node's name" : usual) + ")"));
     declared.forEach(
         one -> spec.addOption(Options.option(one.name(), one.type(), one.description())));
     return spec;

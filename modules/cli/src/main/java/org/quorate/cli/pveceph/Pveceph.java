@@ -20,7 +20,7 @@ public final class Pveceph implements Program {
     CommandSpec pveceph =
         Commands.group(
             "pveceph",
-            "Ceph on the cluster's own nodes.",
+            "Manage Ceph on the cluster's nodes.",
             "pveceph install",
             "pveceph init --network 10.0.3.0/24",
             "pveceph mon create",
@@ -60,7 +60,7 @@ public final class Pveceph implements Program {
   private static CommandSpec daemons(
       CommandSession session, List<String> arguments, String kind, String variable, String what) {
     CommandSpec group =
-        Commands.group(kind, "Make or remove " + what + ".", "pveceph " + kind + " create");
+        Commands.group(kind, "Create or destroy " + what + ".", "pveceph " + kind + " create");
     group.addSubcommand("create", CreateCommand.spec(session, kind, variable, ""));
     Commands.add(
         group,
@@ -72,8 +72,7 @@ public final class Pveceph implements Program {
   }
 
   private static CommandSpec osds(CommandSession session, List<String> arguments) {
-    CommandSpec group =
-        Commands.group("osd", "The disks that Ceph has.", "pveceph osd create /dev/sdb");
+    CommandSpec group = Commands.group("osd", "Manage Ceph OSDs.", "pveceph osd create /dev/sdb");
     Commands.add(
         group,
         session,
@@ -94,7 +93,7 @@ public final class Pveceph implements Program {
 
   private static CommandSpec pools(CommandSession session, List<String> arguments) {
     CommandSpec group =
-        Commands.group("pool", "What guests' disks are cut from.", "pveceph pool ls");
+        Commands.group("pool", "Manage Ceph pools, which store guest disks.", "pveceph pool ls");
     Commands.add(
         group,
         session,

@@ -21,7 +21,7 @@ final class StretchCommands {
     CommandSpec stretch =
         Commands.group(
             "stretch",
-            "Ceph on two sites, either of which may be lost.",
+            "Manage Ceph stretch mode, which tolerates the failure of either of two sites.",
             "pveceph stretch tiebreaker 10.0.3.100",
             "pveceph stretch status",
             "pveceph stretch enable");
@@ -48,10 +48,13 @@ final class StretchCommands {
     if (Integer.valueOf(1).equals(told.get("enabled"))) {
       session
           .out()
-          .println("Stretch mode is on; monitor '" + told.get("tiebreaker") + "' decides.");
+          .println(
+              "Stretch mode is enabled; monitor '"
+                  + told.get("tiebreaker")
+                  + "' is the tiebreaker.");
       return 0;
     }
-    session.out().println("Stretch mode is off.");
+    session.out().println("Stretch mode is disabled.");
     lines(session, "Before it can be enabled:", told.get("missing"));
     lines(session, "'pveceph stretch enable' would", told.get("steps"));
     return 0;
@@ -72,10 +75,10 @@ final class StretchCommands {
     session
         .out()
         .println(
-            "On the witness, as root (its package: ceph-mon). The line holds the monitors' key:"
-                + " keep it nowhere.\n");
+            "Run this as root on the tiebreaker host (it needs the package ceph-mon). The"
+                + " command contains the monitors' key: do not store it.\n");
     session.out().println("    " + step.get("paste") + "\n");
-    session.out().println("Then here: 'pveceph stretch status'.");
+    session.out().println("Then run 'pveceph stretch status' on this node.");
     return 0;
   }
 }

@@ -40,8 +40,8 @@ final class AddCommand {
             .arguments("hostname")
             .asked("password", "fingerprint")
             .described(
-                "Joins this node to a cluster: name a member by address, or paste the cluster's"
-                    + " join information; '-' reads that from standard input.")
+                "Join this node to a cluster. Give the address of a member, or paste the cluster's"
+                    + " join information; '-' reads it from standard input.")
             .example("pvecm add 10.0.1.1 --link0 10.0.1.2 --link1 10.0.2.2")
             .example("pvecm add 10.0.1.1 --link0 10.0.1.2 --fingerprint AA:BB:… < password-file")
             .example("pvecm join-token | ssh root@node4 pvecm add -      # typed on a member")
@@ -52,7 +52,8 @@ final class AddCommand {
             .arity("0..1")
             .type(String.class)
             .fallbackValue("1")
-            .description("Accepted for old scripts: a node joins over the API, without ssh.")
+            .description(
+                "Ignored; accepted for compatibility. Nodes join over the API, without SSH.")
             .build());
     return spec;
   }
@@ -91,12 +92,11 @@ final class AddCommand {
     Fingerprint shown = PeerCertificate.fingerprintOf(host);
     if (!session.tty()) {
       throw ApiException.failed(
-          "give the certificate's fingerprint with --fingerprint: without a terminal nobody can"
-              + " confirm the one "
+          "cannot confirm the certificate fingerprint of "
               + host
-              + " shows ("
+              + " ("
               + shown
-              + "). Nothing was changed");
+              + ") without a terminal: pass it with --fingerprint. Nothing was changed");
     }
     session
         .err()
@@ -120,7 +120,7 @@ final class AddCommand {
     int b;
     while ((b = in.read()) >= 0 && b != '\n') {
       if (line.size() == LINE_MAX) {
-        throw new InvalidInput("the line that was given is no answer: it is too long");
+        throw new InvalidInput("the input line is too long");
       }
       line.write(b);
     }

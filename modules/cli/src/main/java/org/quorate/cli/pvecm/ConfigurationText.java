@@ -118,7 +118,7 @@ public final class ConfigurationText {
       return "refused: " + because;
     }
     if (!isTrue(status, "majority")) {
-      return "as with pmxcfs: " + because;
+      return "acknowledged when on the local disk, as with pmxcfs: " + because;
     }
     return status.get("epoch") instanceof Number epoch && epoch.longValue() > 0
         ? "acknowledged when a majority has them on disk (epoch " + epoch + ")"

@@ -47,7 +47,7 @@ final class KeyCommands {
     CommandSpec spec =
         Commands.command(
             "keygen",
-            "Writes a new key for Corosync to a file that does not exist yet.",
+            "Generate a Corosync authentication key and write it to a new file.",
             parsed -> {
               Path file = session.cwd().resolve(parsed.matchedPositionalValue(0, ""));
               write(file);
@@ -55,7 +55,7 @@ final class KeyCommands {
               return 0;
             },
             "pvecm keygen /root/authkey");
-    spec.addPositional(Options.argument(0, "filename", "The file."));
+    spec.addPositional(Options.argument(0, "filename", "The key file to create."));
     return spec;
   }
 
@@ -67,7 +67,7 @@ final class KeyCommands {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r--------")))) {
       var unused = out.write(java.nio.ByteBuffer.wrap(ClusterFiles.newAuthKey()));
     } catch (FileAlreadyExistsException there) {
-      throw new InvalidInput(file + " exists: a key is not overwritten");
+      throw new InvalidInput(file + " already exists: an existing key is not overwritten");
     }
   }
 
@@ -75,9 +75,8 @@ final class KeyCommands {
     CommandSpec spec =
         Commands.command(
             "updatecerts",
-            "Makes this node's certificate anew with --force, or with --renew-authority those of"
-                + " all nodes and the authority that signs them. Before they end that happens by"
-                + " itself.",
+            "Renew this node's certificate (--force), or the cluster CA and the certificates of"
+                + " all nodes (--renew-authority). Certificates are renewed automatically before they expire.",
             parsed -> {
               if (isSet(parsed, "--renew-authority")) {
                 return TaskFollower.show(
@@ -99,17 +98,17 @@ final class KeyCommands {
             },
             "pvecm updatecerts --force",
             "pvecm delnode node3 && pvecm updatecerts --renew-authority");
-    spec.addOption(Options.option("force", Type.BOOLEAN, "Make a new one now."));
+    spec.addOption(Options.option("force", Type.BOOLEAN, "Renew this node's certificate now."));
     spec.addOption(
         Options.option(
             "renew-authority",
             Type.BOOLEAN,
-            "Replace the cluster's authority and the keys for tickets while the cluster runs: what"
-                + " a removed node kept of them is worth nothing then. Users log in again."));
+            "Replace the cluster CA and the ticket signing keys without downtime, which"
+                + " invalidates the copies that a removed node still has. Users must log in again."));
     spec.addOption(Options.option("silent", Type.BOOLEAN, "Print nothing."));
     spec.addOption(
         Options.option(
-            "unmerge-known-hosts", Type.BOOLEAN, "Accepted for old scripts; nothing is merged."));
+            "unmerge-known-hosts", Type.BOOLEAN, "Ignored; accepted for compatibility."));
     return spec;
   }
 
@@ -121,14 +120,13 @@ final class KeyCommands {
     CommandSpec spec =
         Commands.command(
             "mtunnel",
-            "Answers a Proxmox VE node that wants to move a guest here over ssh: that is refused.",
+            "Refuse a migration over SSH from a Proxmox VE node.",
             parsed -> {
               throw new InvalidInput(
-                  "a running guest does not come here from Proxmox VE: shut it down there, type 'mv"
+                  "live migration from Proxmox VE is not supported: shut the guest down there, run 'mv"
                       + " /etc/pve/nodes/NODE/qemu-server/VMID.conf /etc/pve/nodes/"
                       + session.node()
-                      + "/qemu-server/' and start it here. Between nodes of Quorate 'qm migrate'"
-                      + " moves it while it runs");
+                      + "/qemu-server/' and start it here. Between Quorate nodes, 'qm migrate' migrates it live");
             });
     spec.addPositional(
         PositionalParamSpec.builder()
@@ -137,11 +135,11 @@ final class KeyCommands {
             .type(List.class)
             .auxiliaryTypes(String.class)
             .paramLabel("<extra-args>")
-            .description("Passed over.")
+            .description("Ignored.")
             .build());
-    spec.addOption(Options.option("get_migration_ip", Type.BOOLEAN, "Passed over."));
-    spec.addOption(Options.option("run-command", Type.BOOLEAN, "Passed over."));
-    spec.addOption(Options.option("migration_network", Type.STRING, "Passed over."));
+    spec.addOption(Options.option("get_migration_ip", Type.BOOLEAN, "Ignored."));
+    spec.addOption(Options.option("run-command", Type.BOOLEAN, "Ignored."));
+    spec.addOption(Options.option("migration_network", Type.STRING, "Ignored."));
     return spec;
   }
 }

@@ -19,7 +19,7 @@ final class LinkCommands {
     CommandSpec link =
         Commands.group(
             "link",
-            "The networks on which the nodes talk to each other, changed while the cluster runs.",
+            "Add, change or remove Corosync links without downtime.",
             "pvecm link add 1 --network 10.0.2.0/24",
             "pvecm link change 0 --network 10.0.9.0/24",
             "pvecm link remove 1");

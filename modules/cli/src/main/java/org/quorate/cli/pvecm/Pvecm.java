@@ -18,7 +18,7 @@ public final class Pvecm implements Program {
     CommandSpec program =
         Commands.group(
             "pvecm",
-            "The cluster: create it, join it, look at its quorum.",
+            "Manage the cluster: create it, join it, show its quorum.",
             "pvecm create demo --link0 10.0.1.1 --link1 10.0.2.1",
             "pvecm add 10.0.1.1 --link0 10.0.1.2 --link1 10.0.2.2",
             "pvecm status | grep Quorate:");
@@ -52,8 +52,8 @@ public final class Pvecm implements Program {
       session
           .err()
           .println(
-              "The host still has a copy of the cluster's keys: 'pvecm updatecerts"
-                  + " --renew-authority' makes it worthless.");
+              "The removed host still has a copy of the cluster's keys: run 'pvecm updatecerts"
+                  + " --renew-authority' to invalidate them.");
     }
     return code;
   }
@@ -65,8 +65,8 @@ public final class Pvecm implements Program {
         session
             .err()
             .println(
-                "On the node that is to join, type 'pvecm add' and this text. It opens the cluster"
-                    + " to one node, for three hours.\n");
+                "On the joining node, run 'pvecm add' with this token. It is valid for one node and"
+                    + " for three hours.\n");
       }
       session.out().println(told.get("information"));
     }

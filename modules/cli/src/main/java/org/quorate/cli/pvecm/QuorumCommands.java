@@ -35,7 +35,7 @@ public final class QuorumCommands {
         "status",
         Commands.command(
             "status",
-            "Shows the cluster's state as this node sees it; exit code 2 without quorum.",
+            "Show the cluster status as this node sees it. Exits with 2 if there is no quorum.",
             parsed -> {
               ClusterStatus status = StatusReader.read();
               out.print(StatusText.status(status));
@@ -54,7 +54,7 @@ public final class QuorumCommands {
         "nodes",
         Commands.command(
             "nodes",
-            "Lists the members of the cluster as this node sees them.",
+            "List the cluster members as this node sees them.",
             parsed -> {
               out.print(StatusText.nodes(StatusReader.read()));
               return 0;
@@ -66,8 +66,8 @@ public final class QuorumCommands {
     CommandSpec spec =
         Commands.command(
             "expected",
-            "Tells Corosync how many votes to expect, to regain quorum by hand. Dangerous: two"
-                + " halves of a cluster that both believe to be whole may run a guest twice.",
+            "Set Corosync's expected votes, to regain quorum manually. Dangerous: if two"
+                + " partitions both have quorum (split-brain), a guest may run twice.",
             parsed -> {
               int votes = votes(parsed.matchedPositionalValue(0, ""));
               ClusterStatus before = StatusReader.read();
@@ -78,12 +78,11 @@ public final class QuorumCommands {
               int now = StatusReader.read().votes().highestExpected();
               if (now != votes) {
                 throw new InvalidInput(
-                    "Corosync goes on expecting "
+                    "Corosync still expects "
                         + now
-                        + " votes: with a quorum device in corosync.conf it never expects fewer"
-                        + " than one node's and the device's; take the device out of"
-                        + " /etc/corosync/corosync.conf on this node and run 'corosync-cfgtool -R'"
-                        + " first");
+                        + " votes: with a QDevice in corosync.conf it never expects fewer than the votes of"
+                        + " one node plus the QDevice. Remove the device from /etc/corosync/corosync.conf on"
+                        + " this node and run 'corosync-cfgtool -R' first");
               }
               if (votes < before.votes().highestExpected()) {
                 out.println(
@@ -91,13 +90,14 @@ public final class QuorumCommands {
                         + before.votes().highestExpected()
                         + " to "
                         + votes
-                        + ": make sure that the missing nodes are switched off, their guests may"
-                        + " still run. Corosync counts anew when they return.");
+                        + ": make sure that the missing nodes are powered off, because their guests may still"
+                        + " be running. Corosync recalculates the expected votes when they rejoin.");
               }
               return 0;
             },
             "pvecm expected 1");
-    spec.addPositional(Options.argument(0, "votes", "Votes of the whole cluster, 1 or more."));
+    spec.addPositional(
+        Options.argument(0, "votes", "The expected votes of the cluster, 1 or more."));
     return spec;
   }
 

@@ -21,7 +21,8 @@ final class WitnessCommands {
     CommandSpec device =
         Commands.group(
             "qdevice",
-            "A witness: a host with corosync-qnetd that gives its vote to one half of the cluster.",
+            "Manage the QDevice: an external host with corosync-qnetd that gives its vote to one"
+                + " partition of the cluster.",
             "pvecm qdevice setup 10.0.1.100",
             "pvecm qdevice status",
             "pvecm qdevice remove");
@@ -57,7 +58,10 @@ final class WitnessCommands {
     if (step.get("done") != null) {
       session
           .out()
-          .println("The nodes ask " + step.get("done") + " now: see 'pvecm qdevice status'.");
+          .println(
+              "The nodes now use the QDevice "
+                  + step.get("done")
+                  + ": see 'pvecm qdevice status'.");
       return 0;
     }
     String address = parsed.matchedPositionalValue(0, "ADDRESS");
@@ -66,9 +70,11 @@ final class WitnessCommands {
         "certificate".equals(step.get("answer"))
             ? " --authority '" + parsed.matchedOptionValue("--authority", "") + "'"
             : "";
-    session.out().println("On the witness, as root (its package: corosync-qnetd):\n");
+    session
+        .out()
+        .println("Run this as root on the QDevice host (it needs the package corosync-qnetd):\n");
     session.out().println("    " + step.get("paste") + "\n");
-    session.out().println("Then here, with the line that it printed:\n");
+    session.out().println("Then run this here, with the line that it printed:\n");
     session
         .out()
         .println(

@@ -61,7 +61,7 @@ final class ApiTree {
       }
     }
     if (!there) {
-      throw new InvalidInput("there is no path '" + Quoted.of(path) + "': see 'pvesh ls /'");
+      throw new InvalidInput("API path '" + Quoted.of(path) + "' does not exist: see 'pvesh ls /'");
     }
     Map<String, Child> children = new LinkedHashMap<>();
     templates.forEach(

@@ -45,7 +45,7 @@ final class Completion {
     CommandSpec spec =
         Commands.command(
             COMMAND,
-            "Prints what may stand for the last word.",
+            "Print the completions of the last word.",
             parsed -> {
               List<String> words = parsed.matchedPositionalValue(0, List.<String>of());
               candidates(session, words).forEach(session.out()::println);
@@ -53,7 +53,7 @@ final class Completion {
             });
     spec.usageMessage().hidden(true);
     spec.parser().unmatchedOptionsArePositionalParams(true);
-    spec.addPositional(Pvesh.words("<word>", "What was typed."));
+    spec.addPositional(Pvesh.words("<word>", "The words typed so far."));
     return spec;
   }
 

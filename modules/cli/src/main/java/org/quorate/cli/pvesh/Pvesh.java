@@ -42,7 +42,7 @@ public final class Pvesh implements Program {
     CommandSpec program =
         Commands.group(
             "pvesh",
-            "Calls a method of the REST API.",
+            "Call the REST API from the command line.",
             "pvesh get /cluster/resources --type vm --output-format json",
             "pvesh create /nodes/node1/qemu/100/status/start",
             "pvesh usage /nodes/node1/qemu/100/config",
@@ -72,10 +72,11 @@ public final class Pvesh implements Program {
     CommandSpec spec =
         Commands.command(
             name,
-            verb
-                + " a path of the API; parameters as --name value. Besides them: --output-format"
-                + " text|json|json-pretty|yaml, --human-readable 0, --noborder, --noheader,"
-                + " --quiet, --noproxy (no other node is asked).",
+            "Send a "
+                + verb
+                + " request to an API path; pass parameters as --name value. Other options:"
+                + " --output-format text|json|json-pretty|yaml, --human-readable 0, --noborder,"
+                + " --noheader, --quiet, --noproxy (do not forward the request to another node).",
             parsed -> call(session, verb, parsed));
     // Parameters are whatever the path's method takes: the table checks them, not picocli.
     spec.parser().unmatchedOptionsArePositionalParams(true);
@@ -109,8 +110,8 @@ public final class Pvesh implements Program {
     CommandSpec spec =
         Commands.command(
             "ls",
-            "Lists what lies below a path: D for more below it, then which of get (r), create (c),"
-                + " set (w) and delete (d) it understands.",
+            "List the children of an API path. D marks a path with children; r, c, w and d show"
+                + " that it supports get, create, set and delete.",
             parsed -> {
               String path = normal(parsed.matchedPositionalValue(0, "/"));
               new ApiTree(session)
@@ -120,14 +121,14 @@ public final class Pvesh implements Program {
               return 0;
             },
             "pvesh ls /nodes/node1/qemu");
-    spec.addPositional(path("0..1", "Where to look; / without one."));
+    spec.addPositional(path("0..1", "The API path (default: /)."));
     return spec;
   }
 
   private static int call(CommandSession session, Verb verb, ParseResult parsed) throws Exception {
     List<String> words = parsed.matchedPositionalValue(0, List.<String>of());
     if (words.isEmpty()) {
-      throw new InvalidInput("a path is missing, such as /nodes: see 'pvesh ls /'");
+      throw new InvalidInput("missing API path, for example /nodes: see 'pvesh ls /'");
     }
     String path = normal(words.getFirst());
     Map<String, String> parameters =
@@ -221,7 +222,7 @@ public final class Pvesh implements Program {
     boolean here = node.equals("localhost") || node.equals(session.node().value());
     if (found.method().target() == Target.NAMED_NODE && !here) {
       throw new InvalidInput(
-          "'" + Quoted.of(node) + "' is another node, which --noproxy forbids to ask");
+          "cannot forward the request to node '" + Quoted.of(node) + "': --noproxy is set");
     }
   }
 

@@ -29,25 +29,25 @@ final class Usage {
     CommandSpec spec =
         Commands.command(
             "usage",
-            "Shows the parameters of a path's methods.",
+            "Show the methods of an API path and their parameters.",
             parsed -> show(session, parsed),
             "pvesh usage /nodes/node1/qemu/100/config",
             "pvesh usage /access/users --command create --verbose");
-    spec.addPositional(Pvesh.path("1", "The path."));
+    spec.addPositional(Pvesh.path("1", "The API path."));
     spec.addOption(
         OptionSpec.builder(VERBOSE, "-verbose", "-v")
             .arity("0..1")
             .type(String.class)
             .fallbackValue("1")
             .paramLabel("<0|1>")
-            .description("Say also what each parameter means, and who may call the method.")
+            .description("Also show parameter descriptions and required permissions.")
             .build());
     spec.addOption(
         OptionSpec.builder(COMMAND, "-command")
             .type(String.class)
             .paramLabel("<command>")
             .completionCandidates(Pvesh.VERBS.keySet())
-            .description("Only this one: get, set, create or delete.")
+            .description("Show only this method: get, set, create or delete.")
             .build());
     return spec;
   }
@@ -58,7 +58,7 @@ final class Usage {
     boolean verbose = Flag.isOn(parsed.matchedOptionValue(VERBOSE, "0"));
     if (!only.isEmpty() && !Pvesh.VERBS.containsKey(only)) {
       throw new InvalidInput(
-          "there is no command '" + Quoted.of(only) + "': use get, set, create or delete");
+          "unknown command '" + Quoted.of(only) + "': use get, set, create or delete");
     }
     MethodTable table = new MethodTable(List.of(session::methods));
     List<String> lines = new ArrayList<>();

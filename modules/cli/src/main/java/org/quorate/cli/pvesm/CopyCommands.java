@@ -39,7 +39,7 @@ final class CopyCommands {
   static CommandSpec export(CommandSession session) {
     return command(
         "export",
-        "Write a disk of a stopped guest to a file, or to the standard output.",
+        "Export a disk of a stopped guest to a file or to standard output.",
         (volume, format, file) -> export(session, volume, format, file),
         "pvesm export local:100/vm-100-disk-0.raw raw+size - | ssh other pvesm import …");
   }
@@ -47,7 +47,7 @@ final class CopyCommands {
   static CommandSpec take(CommandSession session) {
     return command(
         "import",
-        "Make a disk of what 'pvesm export' wrote.",
+        "Import a disk from the output of 'pvesm export'.",
         (volume, format, file) -> take(session, volume, format, file),
         "pvesm import local:100/vm-100-disk-0.raw raw+size /tmp/disk");
   }
@@ -69,14 +69,15 @@ final class CopyCommands {
             example);
     spec.addPositional(Options.argument(0, "volume", "STORAGE:NAME"));
     spec.addPositional(Options.argument(1, "format", "raw+size or qcow2+size"));
-    spec.addPositional(Options.argument(2, "filename", "A file, or - for the pipe"));
+    spec.addPositional(
+        Options.argument(2, "filename", "A file, or - for standard input or output"));
     return spec;
   }
 
   private static String format(String typed) {
     if (!typed.matches("(raw|qcow2)\\+size")) {
       throw new InvalidInput(
-          "'" + Quoted.of(typed) + "' is not a format of export: use raw+size or qcow2+size");
+          "'" + Quoted.of(typed) + "' is not an export format: use raw+size or qcow2+size");
     }
     return typed.substring(0, typed.indexOf('+'));
   }
@@ -114,7 +115,7 @@ final class CopyCommands {
       throw new InvalidInput(
           "'"
               + volume
-              + "' is no file or device of this node: use 'qemu-img convert' with 'pvesm path'");
+              + "' is not a file or block device on this node: use 'qemu-img convert' with 'pvesm path'");
     }
     String url = VolumeCommands.url(session, volume).replaceFirst("/content/.*", "/activation");
     var active = session.calls().call(Verb.POST, url, Map.of("volume", volume, "active", "1"));
@@ -163,7 +164,8 @@ final class CopyCommands {
     String file = volume.replaceFirst("^[^:]*:", "").replaceFirst("^.*/", "");
     String vmid = file.replaceFirst("^vm-([0-9]+)-.*", "$1");
     if (vmid.equals(file)) {
-      throw new InvalidInput("'" + Quoted.of(volume) + "' names no guest's disk: vm-ID-disk-N");
+      throw new InvalidInput(
+          "'" + Quoted.of(volume) + "' is not a guest disk name: use vm-ID-disk-N");
     }
     try (DataInputStream from =
         new DataInputStream(
@@ -173,7 +175,7 @@ final class CopyCommands {
                     : Files.newInputStream(session.cwd().resolve(name))))) {
       long size = Long.reverseBytes(from.readLong());
       if (size < 1) {
-        throw new InvalidInput("what comes is no export: it has no length");
+        throw new InvalidInput("the input is not an export stream: its size header is missing");
       }
       from.mark(ExportedImage.HEAD_BYTES);
       ExportedImage.requireAlone(
@@ -218,7 +220,7 @@ final class CopyCommands {
       while (at < size) {
         byte[] chunk = from.readNBytes((int) Math.min(CHUNK, size - at));
         if (chunk.length == 0) {
-          throw new IOException("only " + at + " of " + size + " bytes came");
+          throw new IOException("the input ended after " + at + " of " + size + " bytes");
         }
         boolean last = at + chunk.length == size;
         if (last || !isEmpty(chunk) || !isEmpty(present(to, at, chunk.length))) {

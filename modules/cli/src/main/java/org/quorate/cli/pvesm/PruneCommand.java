@@ -33,16 +33,16 @@ final class PruneCommand {
     CommandSpec spec =
         Commands.command(
             "prune-backups",
-            "Remove the backups that need not stay.",
+            "Prune backups according to the retention options.",
             parsed -> run(session, parsed),
             "pvesm prune-backups local --keep-last 3 --dry-run");
-    spec.addPositional(Options.argument(0, "storage", "Its name"));
+    spec.addPositional(Options.argument(0, "storage", "The storage ID"));
     for (String keep : KEEP) {
-      spec.addOption(option(keep, "1", "How many of them stay"));
+      spec.addOption(option(keep, "1", "Retention: the number of backups to keep"));
     }
     spec.addOption(option("type", "1", "qemu or lxc"));
-    spec.addOption(option("vmid", "1", "Only this guest's"));
-    spec.addOption(option("dry-run", "0..1", "Only tell"));
+    spec.addOption(option("vmid", "1", "Prune only the backups of this guest"));
+    spec.addOption(option("dry-run", "0..1", "Only show what would be pruned"));
     return spec;
   }
 

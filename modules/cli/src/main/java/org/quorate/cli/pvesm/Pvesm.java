@@ -19,7 +19,7 @@ public final class Pvesm implements Program {
     CommandSpec pvesm =
         Commands.group(
             "pvesm",
-            "Storages and what lies on them.",
+            "Manage storages and their volumes.",
             "pvesm status",
             "pvesm add nfs filer --server 10.0.0.9 --export /vms --content images,iso",
             "pvesm list local");
@@ -58,7 +58,10 @@ public final class Pvesm implements Program {
     pvesm.addSubcommand("import", CopyCommands.take(session));
     pvesm.addSubcommand("prune-backups", PruneCommand.spec(session));
     pvesm.addSubcommand("verify-backup", VerifyCommand.spec(session));
-    CommandSpec scan = Commands.group("scan", "Look for what storages can be made of.");
+    CommandSpec scan =
+        Commands.group(
+            "scan",
+            "Scan for exports, targets, volume groups and pools that can be added as storage.");
     scan(scan, "", session, arguments);
     pvesm.addSubcommand("scan", scan);
     scan(pvesm, "scan", session, arguments);

@@ -46,7 +46,7 @@ final class StorageText {
             .println(
                 "WARN: storage '"
                     + storage.get("storage")
-                    + "' is not there on this node, for "
+                    + "' has been unavailable on this node for "
                     + seconds
                     + " s");
       }

@@ -46,8 +46,8 @@ final class VerifyCommand {
     CommandSpec spec =
         Commands.command(
             "verify-backup",
-            "Check a backup against its digests. Exit code 0: verified; 1: damaged or unreadable;"
-                + " 3: no digests, not verified.",
+            "Verify a backup against its digests. Exit code 0: verified; 1: damaged or"
+                + " unreadable; 3: no digests, not verified.",
             parsed -> run(session, parsed),
             "pvesm verify-backup local:backup/vzdump-qemu-100-2026_12_19-18_00_00.tar",
             "pvesm verify-backup /mnt/usb/vzdump-qemu-100-2026_12_19-18_00_00.tar --output-format json");

@@ -33,7 +33,7 @@ final class VolumeCommands {
             .arity("0..1")
             .fallbackValue("1")
             .paramLabel("<boolean>")
-            .description("Also a stale copy of another node's local disk")
+            .description("Also allow removing a stale copy of another node's local disk")
             .build());
     return spec;
   }
@@ -41,7 +41,7 @@ final class VolumeCommands {
   static CommandSpec path(CommandSession session) {
     return command(
         "path",
-        "Where a volume lies on this node.",
+        "Show the path of a volume on this node.",
         parsed -> {
           session.out().println(path(session, parsed.matchedPositionalValue(0, "")));
           return 0;

@@ -19,7 +19,7 @@ public final class Pvesr implements Program {
     CommandSpec pvesr =
         Commands.group(
             "pvesr",
-            "Copies of guests' disks on other nodes, kept up to date.",
+            "Manage storage replication of guest disks to other nodes.",
             "pvesr create-local-job 100-0 node2 --schedule '*/5' --rate 50",
             "pvesr status");
     Commands.add(
@@ -39,12 +39,12 @@ public final class Pvesr implements Program {
             .arguments("id")
             .example("pvesr update 100-0 --schedule 'mon..fri 02:00'"),
         ApiCommand.of("enable", Verb.PUT, JOB)
-            .described("Let a replication job run again.")
+            .described("Enable a replication job.")
             .arguments("id")
             .fixed("disable", "0")
             .only(),
         ApiCommand.of("disable", Verb.PUT, JOB)
-            .described("Let a replication job rest.")
+            .described("Disable a replication job.")
             .arguments("id")
             .fixed("disable", "1")
             .only(),

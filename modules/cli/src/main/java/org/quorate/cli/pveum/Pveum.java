@@ -26,7 +26,7 @@ public final class Pveum implements Program {
     CommandSpec program =
         Commands.group(
             "pveum",
-            "Users, groups, roles and permissions.",
+            "Manage users, groups, roles and permissions.",
             "pveum user add anna@pve",
             "pveum passwd anna@pve",
             "pveum acl modify /vms/100 --users anna@pve --roles PVEVMUser",
@@ -49,7 +49,7 @@ public final class Pveum implements Program {
         ApiCommand.of("ticket", Verb.POST, "/access/ticket")
             .arguments("username")
             .asked("password")
-            .described("Print a ticket, with which a program is the user for two hours.")
+            .described("Print an authentication ticket for a user, valid for two hours.")
             .example("pveum ticket anna@pve")
             .calling((given, path) -> ticket(session, path, given)));
     Commands.add(
@@ -61,7 +61,7 @@ public final class Pveum implements Program {
   }
 
   private static CommandSpec groups(CommandSession session, List<String> arguments) {
-    CommandSpec group = Commands.group("group", "Users who are given something together.");
+    CommandSpec group = Commands.group("group", "Manage user groups.");
     Commands.add(group, session, arguments, groupChanges("add", "modify", "delete"));
     Commands.add(
         group,
@@ -80,7 +80,7 @@ public final class Pveum implements Program {
   }
 
   private static CommandSpec roles(CommandSession session, List<String> arguments) {
-    CommandSpec role = Commands.group("role", "Privileges that are given together.");
+    CommandSpec role = Commands.group("role", "Manage roles, which are sets of privileges.");
     Commands.add(role, session, arguments, roleChanges("add", "modify", "delete"));
     Commands.add(
         role,
@@ -102,7 +102,7 @@ public final class Pveum implements Program {
     CommandSpec pool =
         Commands.group(
             "pool",
-            "Guests and storages that are given to somebody together.",
+            "Manage resource pools of guests and storages.",
             "pveum pool add shop",
             "pveum pool modify shop --vms 100,101");
     Commands.add(
@@ -120,7 +120,7 @@ public final class Pveum implements Program {
     CommandSpec acl =
         Commands.group(
             "acl",
-            "Which roles were given to whom, and where.",
+            "Manage the access control list (ACL).",
             "pveum acl modify /vms --groups operators --roles PVEVMUser",
             "pveum acl delete /vms --groups operators --roles PVEVMUser");
     Commands.add(acl, session, arguments, permissionChanges("modify", "delete"));
@@ -138,7 +138,7 @@ public final class Pveum implements Program {
       ApiCommand.of(delete, Verb.PUT, ACL)
           .arguments("path")
           .fixed("delete", "1")
-          .described("Take roles on a path away.")
+          .described("Remove roles from a path.")
     };
   }
 
@@ -151,7 +151,7 @@ public final class Pveum implements Program {
     }
     if (session.calls().call(Verb.POST, path, parameters) instanceof Map<?, ?> login) {
       if (login.containsKey("NeedTFA")) {
-        throw new InvalidInput("a second factor is asked for: add its code with --otp");
+        throw new InvalidInput("two-factor authentication is required: pass the code with --otp");
       }
       session.out().println(login.get("ticket"));
     }
@@ -165,7 +165,7 @@ public final class Pveum implements Program {
     if (!given.containsKey("password")) {
       String password = session.secret("Enter new password: ");
       if (session.tty() && !session.secret("Retype new password: ").equals(password)) {
-        throw new InvalidInput("the passwords differ; nothing was changed");
+        throw new InvalidInput("the passwords do not match; nothing was changed");
       }
       parameters.put("password", password);
     }

@@ -19,7 +19,7 @@ final class RealmCommands {
     CommandSpec realm =
         Commands.group(
             "realm",
-            "Who knows users and their passwords.",
+            "Manage authentication realms.",
             "pveum realm add corp --type ldap --server1 ldap.example.org --mode ldaps"
                 + " --base_dn dc=example,dc=org",
             "pveum realm sync corp --scope both --dry-run 1",

@@ -25,7 +25,7 @@ final class UserCommands {
     CommandSpec user =
         Commands.group(
             "user",
-            "Who may come in.",
+            "Manage users.",
             "pveum user add anna@pve --groups operators",
             "pveum user modify anna@pve --enable 0",
             "pveum user token add anna@pve ci");
@@ -48,7 +48,7 @@ final class UserCommands {
     CommandSpec tfa =
         Commands.group(
             "tfa",
-            "Second factors, asked for beside a password.",
+            "Manage two-factor authentication.",
             "pveum user tfa add anna@pve recovery",
             "pveum user tfa unlock anna@pve");
     Commands.add(
@@ -76,7 +76,7 @@ final class UserCommands {
     CommandSpec token =
         Commands.group(
             "token",
-            "With what programs prove who they are.",
+            "Manage API tokens.",
             "pveum user token add anna@pve ci --comment 'nightly builds'",
             "pveum acl modify /vms --tokens 'anna@pve!ci' --roles PVEVMUser");
     Commands.add(
@@ -96,7 +96,8 @@ final class UserCommands {
         ApiCommand.of("delete", Verb.DELETE, TOKEN).arguments("userid", "tokenid"),
         ApiCommand.of("permissions", Verb.GET, PERMISSIONS)
             .arguments("userid", "tokenid")
-            .described("What a token may, path by path; 1: also on all below.")
+            .described(
+                "Show the effective privileges of a token on each path; 1 means that a privilege propagates.")
             .calling(
                 (given, path) -> {
                   String id = given.get("userid") + "!" + given.get("tokenid");

@@ -32,7 +32,7 @@ public final class Pveversion implements Program {
     CommandSpec spec =
         Commands.command(
             "pveversion",
-            "The version of this host's programs.",
+            "Show the version of the installed software.",
             parsed -> {
               String kernel = ReadLimit.DEFAULT.readString(KERNEL).strip();
               if (Flag.parse(parsed.matchedOptionValue(VERBOSE, "0")).orElse(true)) {
@@ -49,7 +49,7 @@ public final class Pveversion implements Program {
             .arity("0..1")
             .fallbackValue("1")
             .paramLabel("<0|1>")
-            .description("One line for each package.")
+            .description("Show the version of each package.")
             .build());
     return spec;
   }

@@ -28,7 +28,7 @@ final class AgentCommands {
     CommandSpec guest =
         Commands.group(
             "guest",
-            "Asks the agent in a VM.",
+            "Send commands to the QEMU guest agent of a VM.",
             "qm guest cmd 100 network-get-interfaces",
             "qm guest exec 100 -- uname -a",
             "qm guest passwd 100 root");
@@ -68,7 +68,7 @@ final class AgentCommands {
     CommandSpec exec =
         Commands.command(
             "exec",
-            "Run a program in a VM, wait for it, and show what it said as JSON.",
+            "Run a program in a VM, wait for it to exit, and show its output as JSON.",
             parsed -> run(session, parsed),
             "qm guest exec 100 -- ls -l /root",
             "qm guest exec 100 --timeout 0 -- long-job");
@@ -77,9 +77,9 @@ final class AgentCommands {
             .type(int.class)
             .defaultValue(Integer.toString(LIMIT_SECONDS))
             .paramLabel("<seconds>")
-            .description("How long to wait (30); with 0 only its number is shown.")
+            .description("Timeout in seconds (default: 30); with 0, only the PID is shown.")
             .build());
-    exec.addPositional(Options.argument(0, "vmid", "The VM's number."));
+    exec.addPositional(Options.argument(0, "vmid", "The VM ID."));
     exec.addPositional(
         PositionalParamSpec.builder()
             .index("1..*")

@@ -31,7 +31,7 @@ final class ConsoleCommands {
     CommandSpec terminal =
         command(
             "terminal",
-            "Talk with a VM through its serial port; Ctrl+O leaves.",
+            "Open a terminal on a VM's serial port; press Ctrl+O to exit.",
             parsed -> terminal(session, parsed),
             "qm terminal 100",
             "qm terminal 100 --iface serial1");
@@ -39,18 +39,18 @@ final class ConsoleCommands {
         OptionSpec.builder(PORT)
             .type(String.class)
             .paramLabel("<port>")
-            .description("serial0 to serial3; normally the first that there is.")
+            .description("serial0 to serial3 (default: the first configured port).")
             .build());
     qm.addSubcommand("terminal", terminal);
     qm.addSubcommand(
         "vncproxy",
         command(
             "vncproxy",
-            "Show a VM's screen by VNC on the standard input and output.",
+            "Proxy a VM's VNC console to standard input and output.",
             parsed -> {
               Map<?, ?> sockets = sockets(session, parsed);
               if (!(sockets.get("screen") instanceof String screen)) {
-                throw new IOException("the VM has no screen: see its option 'vga'");
+                throw new IOException("the VM has no display: check its 'vga' option");
               }
               return join(session, Path.of(screen), session.in(), -1);
             },
@@ -60,7 +60,7 @@ final class ConsoleCommands {
   private static CommandSpec command(
       String name, String description, Commands.Action action, String... examples) {
     CommandSpec command = Commands.command(name, description, action, examples);
-    command.addPositional(Options.argument(0, "vmid", "The VM's number."));
+    command.addPositional(Options.argument(0, "vmid", "The VM ID."));
     return command;
   }
 
@@ -92,9 +92,9 @@ final class ConsoleCommands {
               + vmid
               + " --"
               + port
-              + " socket' and start the VM anew");
+              + " socket', then stop and start the VM");
     }
-    session.err().print("starting serial terminal on interface " + port + " (Ctrl+O leaves)\r\n");
+    session.err().print("starting serial terminal on interface " + port + " (Ctrl+O exits)\r\n");
     return join(session, Path.of(socket), session.keys(), LEAVE);
   }
 

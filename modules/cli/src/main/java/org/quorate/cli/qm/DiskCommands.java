@@ -14,7 +14,8 @@ final class DiskCommands {
   private DiskCommands() {}
 
   static void add(CommandSpec qm, CommandSession session, List<String> arguments) {
-    CommandSpec disk = Commands.group("disk", "Disks of a VM.", "qm disk resize 100 scsi0 +10G");
+    CommandSpec disk =
+        Commands.group("disk", "Manage the disks of a VM.", "qm disk resize 100 scsi0 +10G");
     Commands.add(
         disk,
         session,

@@ -99,7 +99,7 @@ final class GuestText {
                   .arity("0..1")
                   .fallbackValue("1")
                   .paramLabel("<0|1>")
-                  .description("All that is known of it.")
+                  .description("Show all status fields.")
                   .build());
     }
   }
@@ -115,7 +115,9 @@ final class GuestText {
         session.out().println("reason: " + status.get(REASON));
       }
       if ("unknown".equals(status.get("qmpstatus"))) {
-        session.err().println("its QEMU does not answer: 'qm stop' ends it if that lasts");
+        session
+            .err()
+            .println("its QEMU process does not respond: if this persists, stop it with 'qm stop'");
       }
       if (status.get("misplaced") != null) {
         session.out().println(text(status.get("misplaced")));

@@ -29,8 +29,8 @@ final class InteractiveMonitor {
     if (bare) {
       CommandSpec lines =
           Commands.command(
-              NAME, "Have QEMU's monitor carry out lines.", parsed -> run(session, parsed));
-      lines.addPositional(Options.argument(0, "vmid", "The VM's number."));
+              NAME, "Run commands in the QEMU monitor.", parsed -> run(session, parsed));
+      lines.addPositional(Options.argument(0, "vmid", "The VM ID."));
       qm.removeSubcommand(NAME);
       qm.addSubcommand(NAME, lines);
     }
@@ -39,7 +39,7 @@ final class InteractiveMonitor {
   private static int run(CommandSession session, ParseResult parsed) throws Exception {
     String vmid = parsed.matchedPositionalValue(0, "");
     String path = "/nodes/" + session.node() + "/qemu/" + vmid + "/monitor";
-    session.out().println("QEMU's monitor of VM " + vmid + ": 'help' lists its commands");
+    session.out().println("QEMU monitor of VM " + vmid + ": type 'help' for a list of commands");
     // One that does not run is told at once, not after the first line.
     var running = session.calls().call(Verb.POST, path, Map.of("command", "info status"));
     BufferedReader typed =

@@ -19,7 +19,7 @@ public final class Qm implements Program {
     CommandSpec qm =
         Commands.group(
             "qm",
-            "Virtual machines of this node.",
+            "Manage the virtual machines of this node.",
             "qm create 100 --name web --memory 2048 --scsi0 shared:32 --net0 virtio,bridge=vmbr0",
             "qm start 100",
             "qm list");
@@ -61,7 +61,7 @@ public final class Qm implements Program {
             .arguments("vmid")
             .fixed("delete", "lock")
             .fixed("skiplock", "1")
-            .described("Remove the lock of an operation that was broken off.")
+            .described("Remove the lock that an interrupted operation left on a VM.")
             .only()
             .example("qm unlock 100"),
         ApiCommand.of("showcmd", Verb.GET, GUEST + "/quorate/command")
@@ -111,7 +111,7 @@ public final class Qm implements Program {
     SnapshotCommands.add(qm, session, arguments);
     CommandSpec cloudInit =
         Commands.group(
-            "cloudinit", "What a VM reads on its cloud-init drive.", "qm cloudinit dump 100 user");
+            "cloudinit", "Manage the cloud-init data of a VM.", "qm cloudinit dump 100 user");
     Commands.add(
         cloudInit,
         session,

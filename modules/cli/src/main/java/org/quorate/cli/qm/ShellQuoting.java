@@ -25,7 +25,7 @@ final class ShellQuoting {
           .addOption(
               OptionSpec.builder(PRETTY)
                   .type(boolean.class)
-                  .description("An option a line.")
+                  .description("Print one option per line.")
                   .build());
     }
   }

@@ -27,9 +27,9 @@ final class WaitCommand {
         OptionSpec.builder("--timeout")
             .type(int.class)
             .paramLabel("<seconds>")
-            .description("Give up after so long, with exit code 255.")
+            .description("Timeout in seconds, after which the exit code is 255.")
             .build());
-    wait.addPositional(Options.argument(0, "vmid", "The VM's number."));
+    wait.addPositional(Options.argument(0, "vmid", "The VM ID."));
     return wait;
   }
 
@@ -44,7 +44,7 @@ final class WaitCommand {
       }
       left -= PAUSE_MS;
       if (left < 0) {
-        session.err().println("VM " + vmid + " still runs");
+        session.err().println("VM " + vmid + " is still running");
         return 255;
       }
       Thread.sleep(PAUSE_MS);

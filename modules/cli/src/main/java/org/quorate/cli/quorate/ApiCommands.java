@@ -24,7 +24,7 @@ final class ApiCommands {
     CommandSpec group =
         Commands.group(
             "api",
-            "What the REST API understands.",
+            "Describe the REST API.",
             "quorate api schema >quorate.json",
             "quorate api coverage --missing");
     group.addSubcommand("schema", schema(session));
@@ -35,7 +35,7 @@ final class ApiCommands {
   private static CommandSpec schema(CommandSession session) {
     return Commands.command(
         "schema",
-        "Prints every method with its parameters and permission as an OpenAPI 3.1 document (JSON).",
+        "Print all methods with their parameters and permissions as an OpenAPI 3.1 document (JSON).",
         parsed ->
             OutputFormat.JSON_PRETTY
                 .renderer()
@@ -47,7 +47,7 @@ final class ApiCommands {
     CommandSpec spec =
         Commands.command(
             "coverage",
-            "Counts the methods and parameters of Proxmox VE 9.2 that are there.",
+            "Count the methods and parameters of Proxmox VE 9.2 that are implemented.",
             parsed -> {
               Coverage coverage = Coverage.of(session.methods());
               OutputFormat format = Options.format(parsed).orElse(OutputFormat.TEXT);
@@ -64,7 +64,7 @@ final class ApiCommands {
             "quorate api coverage --missing | grep qemu");
     spec.addOption(
         OptionSpec.builder(MISSING, "-missing")
-            .description("List the methods and parameters that are not there.")
+            .description("List the methods and parameters that are not implemented.")
             .build());
     spec.addOption(Options.outputFormat());
     return spec;
@@ -77,8 +77,8 @@ final class ApiCommands {
       row.put("area", area.name());
       row.put("known", area.known());
       row.put("there", area.whole().size() + area.lacking().size());
-      row.put("there, whole", area.whole().size());
-      row.put("why not", area.elsewhere().orElse(""));
+      row.put("fully implemented", area.whole().size());
+      row.put("reason", area.elsewhere().orElse(""));
       rows.add(row);
     }
     return rows;

@@ -49,9 +49,10 @@ public final class CheckGuestsCommand {
         Options.option(
             "release",
             Type.oneOf("12", "13", "bookworm", "trixie"),
-            "Check against this release of Debian instead of this host"));
+            "Check against this Debian release instead of this host"));
     command.addOption(
-        Options.option("output-format", Type.oneOf("text", "json", "json-pretty"), "How to print"));
+        Options.option(
+            "output-format", Type.oneOf("text", "json", "json-pretty"), "The output format"));
     return command;
   }
 
@@ -80,9 +81,7 @@ public final class CheckGuestsCommand {
       }
       default ->
           throw new InvalidInput(
-              "output format '"
-                  + Quoted.of(format)
-                  + "' is not known: use text, json or json-pretty");
+              "unknown output format '" + Quoted.of(format) + "': use text, json or json-pretty");
     }
     return blocked == 0 ? 0 : OBSTACLES;
   }

@@ -14,7 +14,7 @@ final class ClusterCommands {
 
   static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec cluster =
-        Commands.group("cluster", "All nodes at once.", "quorate cluster shutdown");
+        Commands.group("cluster", "Run an operation on all nodes.", "quorate cluster shutdown");
     Commands.add(
         cluster,
         session,

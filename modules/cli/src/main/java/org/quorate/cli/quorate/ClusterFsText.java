@@ -29,14 +29,14 @@ final class ClusterFsText {
               + time);
       line(
           session,
-          "On disk after",
-          "%s (half of the last transactions), %s (99 of 100)"
+          "Commit latency",
+          "%s (median), %s (99th percentile)"
               .formatted(millis(status, "p50-micros"), millis(status, "p99-micros")));
       long disk = number(status, "disk-bytes");
       line(
           session,
           "Disk",
-          disk < 0 ? "not told by the kernel" : bytes(disk) + " written by the daemon" + time);
+          disk < 0 ? "not reported by the kernel" : bytes(disk) + " written by the daemon" + time);
       if (status.get("space") instanceof Map<?, ?> space) {
         space(session, space);
       }
@@ -74,7 +74,7 @@ final class ClusterFsText {
         + (cluster.isEmpty() ? ", standalone" : " of " + cluster)
         + (number(status, "quorate") == 1 ? ", quorate" : ", without quorum")
         + (number(status, "synced") == 1 ? ", in sync" : ", not in sync")
-        + (number(status, "foreign") == 1 ? ", with a pmxcfs in the cluster" : "");
+        + (number(status, "foreign") == 1 ? ", with a pmxcfs node in the cluster" : "");
   }
 
   private static long number(Map<?, ?> status, String key) {

@@ -18,7 +18,7 @@ final class CompletionCommand {
     CommandSpec spec =
         Commands.command(
             "completion",
-            "Print a program's tab completion for bash.",
+            "Print a program's bash completion script.",
             parsed -> {
               session.out().println(script(session, parsed.matchedPositionalValue(0, "")));
               return 0;
@@ -46,7 +46,7 @@ final class CompletionCommand {
    */
   static Program named(String name) {
     return Programs.find(name)
-        .orElseThrow(() -> new InvalidInput("there is no program '" + name + "': use " + names()));
+        .orElseThrow(() -> new InvalidInput("unknown program '" + name + "': use " + names()));
   }
 
   private static String names() {

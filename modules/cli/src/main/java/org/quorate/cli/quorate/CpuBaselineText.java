@@ -21,7 +21,7 @@ final class CpuBaselineText {
                     .out()
                     .println(
                         node
-                            + " lacks for "
+                            + " lacks these CPU flags for "
                             + baseline.get("next")
                             + ": "
                             + (flags instanceof List<?> all
@@ -29,7 +29,7 @@ final class CpuBaselineText {
                                 : flags)));
       }
       if (baseline.get("silent") instanceof List<?> silent) {
-        silent.forEach(node -> session.err().println(node + " did not tell what its CPU has"));
+        silent.forEach(node -> session.err().println(node + " did not report its CPU flags"));
       }
     }
     return 0;

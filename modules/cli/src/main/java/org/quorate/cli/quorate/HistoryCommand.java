@@ -28,8 +28,8 @@ final class HistoryCommand {
     CommandSpec spec =
         Commands.command(
             "history",
-            "Shows who changed a file of /etc/pve, when and how; with --restore takes it back to"
-                + " what it was after that change, which is a change like any other.",
+            "Show who changed a file in /etc/pve, when and how. --restore reverts the file to"
+                + " its content after a given change, and is itself recorded as a change.",
             parsed -> run(session, parsed),
             "quorate history storage.cfg",
             "quorate history /etc/pve/storage.cfg --diff --limit 3",
@@ -44,14 +44,14 @@ final class HistoryCommand {
             .description("The file: storage.cfg or /etc/pve/storage.cfg.")
             .build());
     spec.addOption(
-        option(LIMIT, "<integer>", "At most so many changes, newest first (default: 20)."));
+        option(LIMIT, "<integer>", "The maximum number of changes, newest first (default: 20)."));
     spec.addOption(
         OptionSpec.builder(DIFF, "-diff")
             .type(boolean.class)
-            .description("Show what each change changed, as diff -u does.")
+            .description("Show each change as a unified diff.")
             .build());
     spec.addOption(
-        option(RESTORE, "<number>", "Take the file back to what it was after this change."));
+        option(RESTORE, "<number>", "Restore the file to its content after this change."));
     spec.addOption(Options.outputFormat());
     return spec;
   }

@@ -19,7 +19,7 @@ final class HistoryText {
 
   static String of(String path, List<Map<String, Object>> rows) {
     if (rows.isEmpty()) {
-      return "This node's history knows no change of " + path + ".\n";
+      return "No changes of " + path + " are recorded on this node.\n";
     }
     List<List<String>> lines = new ArrayList<>(List.of(HEADER));
     rows.forEach(row -> lines.add(cells(row)));
@@ -73,7 +73,7 @@ final class HistoryText {
     boolean removed = kind.equals("removed");
     StringBuilder out = new StringBuilder();
     if (other.isEmpty() || kind.equals("changed")) { // replaced by what some editor wrote beside it
-      out.append(kind.equals("found") ? "found as it was" : kind);
+      out.append(kind.equals("found") ? "initial state" : kind);
     } else {
       out.append(removed ? "renamed to " : "renamed from ").append(other);
     }
@@ -83,7 +83,7 @@ final class HistoryText {
       out.append(", ").append(number(row, "size")).append(" bytes");
     }
     if (number(row, "synced") == 1) {
-      out.append(", taken over by a sync");
+      out.append(", received by synchronisation");
     }
     return out.toString();
   }

@@ -25,7 +25,7 @@ final class MigratableCommand {
     CommandSpec command =
         Commands.command(
             "migratable",
-            "Show which VM could move to which node, and what keeps it from the others.",
+            "Show which VM can be migrated to which node, and what prevents migration to the others.",
             parsed -> run(session, parsed),
             "quorate migratable",
             "quorate migratable 100");
@@ -79,7 +79,7 @@ final class MigratableCommand {
       }
     }
     if (rows.isEmpty()) {
-      session.err().println(only.isEmpty() ? "there are no VMs" : "there is no VM " + only);
+      session.err().println(only.isEmpty() ? "there are no VMs" : "VM " + only + " does not exist");
       return only.isEmpty() ? 0 : 255;
     }
     rows.sort(Comparator.comparingInt(row -> Integer.parseInt(row.vmid())));
@@ -88,7 +88,7 @@ final class MigratableCommand {
       try {
         forecast(session, rows.getFirst());
       } catch (ApiException unknown) { // an earlier release on its node, or a QEMU that is busy
-        session.err().println("how long it would take is not known: " + unknown.sentence());
+        session.err().println("cannot estimate the migration time: " + unknown.sentence());
       }
     }
     return 0;
@@ -106,7 +106,8 @@ final class MigratableCommand {
         && told.get("times") instanceof List<?> times) {
       session
           .out()
-          .println(row.vmid() + " changes " + dirtied.longValue() / MIB + " MiB/s of its memory");
+          .println(
+              row.vmid() + " has a memory dirty rate of " + dirtied.longValue() / MIB + " MiB/s");
       for (Object each : times) {
         if (each instanceof Map<?, ?> time) {
           session
@@ -117,8 +118,8 @@ final class MigratableCommand {
                       + time.get("speed")
                       + ": "
                       + (time.get("seconds") instanceof Number seconds
-                          ? "moves within " + seconds + " s"
-                          : "has to be slowed down to move, which it is by itself"));
+                          ? "migrates within " + seconds + " s"
+                          : "needs CPU throttling to migrate, which is applied automatically (auto-converge)"));
         }
       }
     }
@@ -147,7 +148,9 @@ final class MigratableCommand {
                     && why.get("reasons") instanceof List<?> reasons) {
                   reasons.forEach(
                       reason ->
-                          session.out().println(row.vmid() + " not on " + node + ": " + reason));
+                          session
+                              .out()
+                              .println(row.vmid() + " cannot migrate to " + node + ": " + reason));
                 }
               });
     }

@@ -16,7 +16,8 @@ public final class Quorate implements Program {
     CommandSpec program =
         Commands.group(
             "quorate",
-            "Quorate's own: who changed which file, how the cluster file system stands, the API.",
+            "Quorate-specific commands: configuration history, cluster file system status,"
+                + " fencing and the API schema.",
             "quorate history storage.cfg",
             "quorate history /etc/pve/storage.cfg --diff --limit 3",
             "quorate history storage.cfg --restore 12",
@@ -30,7 +31,9 @@ public final class Quorate implements Program {
     program.addSubcommand("history", HistoryCommand.spec(session));
     CommandSpec clusterFs =
         Commands.group(
-            "clusterfs", "The cluster file system of this node.", "quorate clusterfs status");
+            "clusterfs",
+            "Inspect the cluster file system of this node.",
+            "quorate clusterfs status");
     Commands.add(
         clusterFs,
         session,

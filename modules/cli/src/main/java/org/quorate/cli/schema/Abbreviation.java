@@ -35,7 +35,7 @@ public final class Abbreviation {
       throw new InvalidInput(
           "option '"
               + typed
-              + "' is ambiguous, write more of it: "
+              + "' is ambiguous: it matches "
               + new TreeSet<>(found)
                   .stream().limit(SHOWN).map(name -> "--" + name).collect(Collectors.joining(", "))
               + (found.size() > SHOWN ? ", …" : ""));

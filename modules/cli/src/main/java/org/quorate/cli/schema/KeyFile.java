@@ -27,24 +27,26 @@ public final class KeyFile {
     }
     if (file.startsWith("/dev") || file.startsWith("/proc")) {
       throw new InvalidInput(
-          "'" + Quoted.of(typed) + "' cannot be read from here: give a file, or - for the input");
+          "cannot read '" + Quoted.of(typed) + "' here: give a file, or - for standard input");
     }
     if (!Files.isRegularFile(file)) {
       throw new InvalidInput(
-          "'" + Quoted.of(file.toString()) + "' is not a file: name the one that has the keys");
+          "'"
+              + Quoted.of(file.toString())
+              + "' is not a file: give the file that contains the keys");
     }
     try (InputStream in = Files.newInputStream(file)) {
       return text(in, "'" + file + "'");
     } catch (IOException unreadable) {
-      throw new IOException(
-          "'" + file + "' cannot be read: " + unreadable.getMessage(), unreadable);
+      throw new IOException("cannot read '" + file + "': " + unreadable.getMessage(), unreadable);
     }
   }
 
   private static String text(InputStream in, String name) throws IOException {
     byte[] bytes = in.readNBytes(MAX_BYTES + 1);
     if (bytes.length > MAX_BYTES) {
-      throw new InvalidInput(name + " is longer than " + MAX_BYTES + " bytes: no file of keys");
+      throw new InvalidInput(
+          name + " is larger than " + MAX_BYTES + " bytes, which is too large for a key file");
     }
     return FileText.of(bytes).text();
   }

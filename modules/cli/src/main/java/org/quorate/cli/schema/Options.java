@@ -26,7 +26,7 @@ public final class Options {
   private static final Map<String, String> VARIABLES =
       Map.of(
           "sid", "vm:ID or ct:ID",
-          "vmid", "The guest's number",
+          "vmid", "The guest ID",
           "node", "A node's name",
           "rule", "The rule's name",
           "group", "The group's name");
@@ -130,7 +130,7 @@ public final class Options {
   static OptionSpec help() {
     return OptionSpec.builder("-h", "--help", "-help")
         .usageHelp(true)
-        .description("Show this text and exit.")
+        .description("Show this help and exit.")
         .build();
   }
 

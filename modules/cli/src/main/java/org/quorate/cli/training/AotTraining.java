@@ -59,7 +59,7 @@ public final class AotTraining {
           new Programs()
               .run(List.of("quorate", "manual", program), new CapturedSession(out, daemon));
       if (code != 0) {
-        throw new IOException("the manual page of " + program + " could not be made");
+        throw new IOException("cannot generate the manual page of " + program);
       }
     }
   }

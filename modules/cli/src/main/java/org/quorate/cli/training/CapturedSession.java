@@ -59,7 +59,7 @@ record CapturedSession(PrintStream out, ApiDaemon daemon) implements CommandSess
   @Override
   public LocalCalls calls() {
     return (verb, path, parameters) -> {
-      throw new ApiException(501, "nothing is called while manual pages are written");
+      throw new ApiException(501, "API calls are not available while manual pages are generated");
     };
   }
 

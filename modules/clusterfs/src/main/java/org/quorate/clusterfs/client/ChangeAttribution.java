@@ -58,7 +58,7 @@ public final class ChangeAttribution extends ChangeAuthor {
 
   private Announcement announce() {
     if (Thread.currentThread().isVirtual()) {
-      throw new IllegalStateException("a virtual thread cannot say whom it works for");
+      throw new IllegalStateException("a virtual thread cannot register the author of a change");
     }
     @Nullable Connection connection = null;
     try {
@@ -68,7 +68,7 @@ public final class ChangeAttribution extends ChangeAuthor {
           LIMIT);
       Lines.accepted(connection.receive(LIMIT));
     } catch (IOException | InvalidInput away) {
-      LOG.debug("the history will not name {}: {}", user, away.getMessage());
+      LOG.debug("cannot record {} as the author in the history: {}", user, away.getMessage());
     }
     return new Announcement(user, connection);
   }
@@ -86,7 +86,7 @@ public final class ChangeAttribution extends ChangeAuthor {
         try {
           connection.close();
         } catch (IOException gone) {
-          LOG.debug("an announcement's end", gone);
+          LOG.debug("cannot close an author registration", gone);
         }
       }
     }

@@ -55,7 +55,7 @@ public final class ClusterFsClient implements ClusterDaemon {
     try {
       return Lines.info(answer);
     } catch (InvalidInput broken) {
-      throw new IOException("clusterfs sent something else than its protocol", broken);
+      throw new IOException("invalid response from clusterfs", broken);
     }
   }
 
@@ -194,7 +194,7 @@ public final class ClusterFsClient implements ClusterDaemon {
     try {
       return RecordLines.figures(ask(op("stats")));
     } catch (InvalidInput broken) {
-      throw new IOException("clusterfs sent something else than its protocol", broken);
+      throw new IOException("invalid response from clusterfs", broken);
     }
   }
 

@@ -17,7 +17,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class Connection implements AutoCloseable {
   private static final int CHUNK = 64 << 10;
   private static final String CLOSED =
-      "quorate-clusterfs closed the connection: was it stopped or restarted? systemctl status quorate-clusterfs";
+      "quorate-clusterfs closed the connection and may have been stopped or restarted: see"
+          + " 'systemctl status quorate-clusterfs'";
 
   private final SocketChannel channel;
   private final Selector selector;
@@ -39,11 +40,11 @@ final class Connection implements AutoCloseable {
     } catch (IOException failed) {
       channel.close();
       throw new IOException(
-          "quorate-clusterfs does not answer on "
+          "cannot connect to quorate-clusterfs at "
               + socket
               + " ("
               + failed.getMessage()
-              + "): is it running? systemctl status quorate-clusterfs",
+              + "): check that it is running with 'systemctl status quorate-clusterfs'",
           failed);
     }
   }
@@ -61,7 +62,7 @@ final class Connection implements AutoCloseable {
     byte[] bytes = Lines.bytes(line);
     if (bytes.length > Lines.MAX_LINE) {
       throw new InvalidInput(
-          "a request of " + bytes.length + " bytes is over the limit of " + Lines.MAX_LINE);
+          "a request of " + bytes.length + " bytes exceeds the limit of " + Lines.MAX_LINE);
     }
     ByteBuffer out = ByteBuffer.wrap(bytes);
     long deadline = System.nanoTime() + limit.toNanos();
@@ -88,7 +89,7 @@ final class Connection implements AutoCloseable {
         }
         line.write(b);
         if (line.size() > Lines.MAX_LINE) {
-          throw new IOException("clusterfs sent a line over " + Lines.MAX_LINE + " bytes");
+          throw new IOException("clusterfs sent a line longer than " + Lines.MAX_LINE + " bytes");
         }
       }
       in.clear();
@@ -125,7 +126,7 @@ final class Connection implements AutoCloseable {
     try {
       return Lines.parse(line);
     } catch (InvalidInput broken) {
-      throw new IOException("clusterfs sent something else than its protocol", broken);
+      throw new IOException("invalid response from clusterfs", broken);
     }
   }
 
@@ -140,7 +141,7 @@ final class Connection implements AutoCloseable {
     } else {
       long millisLeft = (deadline - System.nanoTime()) / 1_000_000;
       if (millisLeft <= 0 || selector.select(millisLeft) == 0) {
-        throw new IOException("quorate-clusterfs gave no answer in time");
+        throw new IOException("quorate-clusterfs did not respond in time");
       }
     }
     selector.selectedKeys().clear();

@@ -94,7 +94,7 @@ public final class Lines {
     return switch (kind) {
       case "info" -> new ClusterEvent.Info(info(line));
       case "changed" -> new ClusterEvent.Changed(text(line, "path"), number(line, "version"));
-      default -> throw new InvalidInput("'" + Quoted.of(kind) + "' is not an event of clusterfs");
+      default -> throw new InvalidInput("unknown clusterfs event '" + Quoted.of(kind) + "'");
     };
   }
 
@@ -160,7 +160,8 @@ public final class Lines {
     if (flag(answer, "ok")) {
       return answer;
     }
-    throw new ClusterFsRefused(answer.path("error").asString("clusterfs refused without a reason"));
+    throw new ClusterFsRefused(
+        answer.path("error").asString("clusterfs refused the request without a reason"));
   }
 
   static String text(JsonNode object, String key) {

@@ -69,7 +69,7 @@ public final class RecordLines {
 
   static WriteMetrics figures(JsonNode line) {
     if (!line.path("transactions").isNumber()) {
-      throw new InvalidInput("the answer has no 'transactions'");
+      throw new InvalidInput("the response has no 'transactions'");
     }
     return new WriteMetrics(
         Lines.number(line, "seconds"),

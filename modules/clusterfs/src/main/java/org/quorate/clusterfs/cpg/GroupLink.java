@@ -111,7 +111,7 @@ final class GroupLink implements AutoCloseable {
 
   private void requireMembers(long number) {
     if (connection == number && cpg != null && toldOf != number) {
-      String why = "Corosync took the join and did not tell the members";
+      String why = "Corosync accepted the join but did not report the membership";
       log.warn("{}: {}; joining again", group.groupName(), why);
       disconnect();
       events.lost(group, number, why);

@@ -71,7 +71,7 @@ final class NodeListReader implements AutoCloseable {
         events.nodes(now.cluster(), now.configVersion(), now.nodes());
       }
     } catch (CorosyncUnavailable unavailable) {
-      LOG.debug("the node list cannot be read: {}", unavailable.getMessage());
+      LOG.debug("cannot read the node list: {}", unavailable.getMessage());
     }
   }
 

@@ -36,8 +36,7 @@ final class NodeNames {
   private static String resolve(CmapNode node, String address) {
     String name = ListedName.of(hostName(address)).value();
     LOG.warn(
-        "corosync.conf gives the node {} ({}) no name, it is taken for {}: add 'name: HOSTNAME' to"
-            + " it",
+        "node {} ({}) has no name in corosync.conf, assuming {}: add 'name: HOSTNAME' to its entry",
         Integer.toUnsignedString(node.nodeId()),
         address,
         name);

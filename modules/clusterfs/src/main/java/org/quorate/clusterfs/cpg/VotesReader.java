@@ -134,7 +134,7 @@ final class VotesReader implements AutoCloseable {
       }
       return true;
     } catch (CorosyncUnavailable unavailable) {
-      LOG.debug("the votes cannot be read: {}", unavailable.getMessage());
+      LOG.debug("cannot read the votes: {}", unavailable.getMessage());
       return false;
     }
   }
@@ -145,8 +145,7 @@ final class VotesReader implements AutoCloseable {
       now.ifPresent(
           votes ->
               LOG.info(
-                  "corosync expects {} votes of {} and needs {}: of the nodes {}, of the quorum"
-                      + " device {}",
+                  "corosync votes: expected {}, configured {}, quorum {}; nodes {}, QDevice {}",
                   votes.expected(),
                   votes.configured(),
                   votes.quorum(),
@@ -167,7 +166,7 @@ final class VotesReader implements AutoCloseable {
             present,
             configured.nodes().stream().mapToInt(CmapNode::votes).sum(),
             configured.deviceVotes().map(Long::intValue))
-        .orElseThrow(() -> new CorosyncUnavailable("this node is no member yet"));
+        .orElseThrow(() -> new CorosyncUnavailable("this node is not a member yet"));
   }
 
   private static SortedMap<Integer, VoteInfo> members(VoteQuorum quorum, List<CmapNode> nodes)

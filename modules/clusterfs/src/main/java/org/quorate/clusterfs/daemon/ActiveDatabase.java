@@ -179,7 +179,7 @@ final class ActiveDatabase implements AutoCloseable {
     try {
       engine.statusSet(DatabaseSpace.STATUS_KEY, Lines.bytes(space.json()));
     } catch (FsException stopping) {
-      LOG.debug("the free space was not published: {}", stopping.getMessage());
+      LOG.debug("cannot publish the free space: {}", stopping.getMessage());
     }
   }
 
@@ -277,7 +277,7 @@ final class ActiveDatabase implements AutoCloseable {
 
     @Override
     public void failed(String reason) {
-      LOG.error("{}: ending, to be started again", reason);
+      LOG.error("{}: exiting so that the service is restarted", reason);
       Thread.ofPlatform()
           .name("exit")
           .start(() -> Runtime.getRuntime().halt(ClusterFsDaemon.FAILED));

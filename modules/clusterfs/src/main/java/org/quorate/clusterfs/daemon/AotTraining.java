@@ -132,7 +132,7 @@ public final class AotTraining implements AutoCloseable {
       tree.rename(temporary, name);
       tree.write(name, 0, content, true);
       if (tree.read(name).length != tree.attributes(name).size()) {
-        throw new IllegalStateException(name + " is not what was written");
+        throw new IllegalStateException(name + " differs from what was written");
       }
       tree.delete(name);
       changes += 5;

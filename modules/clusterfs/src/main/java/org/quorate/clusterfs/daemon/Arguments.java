@@ -22,12 +22,12 @@ sealed interface Arguments {
 
       Serves /etc/pve, this node's copy of the cluster's configuration files.
 
-        -l, --local       repair without a cluster: corosync.conf is ignored, no other node is
-                          told, files can be changed; when done, stop it and start the service
+        -l, --local       local mode, for repairs: corosync.conf is ignored, files are writable
+                          and not replicated; when done, stop it and start the service
         -f, --foreground  stay in the foreground, as quorate-clusterfs always does; called as
                           pmxcfs it goes to the background without this option
-        -h, --help        show this and end
-        -v, --version     show the version and end
+        -h, --help        show this help and exit
+        -v, --version     show the version and exit
       """;
 
   /**
@@ -47,9 +47,7 @@ sealed interface Arguments {
         }
         case "-l", "--local" -> local = true;
         case "-f", "--foreground" -> {}
-        default ->
-            throw new StartupFailure(
-                "there is no option '" + Quoted.of(word) + "': --help shows those there are");
+        default -> throw new StartupFailure("unknown option '" + Quoted.of(word) + "': see --help");
       }
     }
     return new Serve(local);

@@ -52,27 +52,27 @@ interface Cluster {
     return new Cluster() {
       @Override
       public void join(Group group, long connection) {
-        throw new IllegalStateException("a standalone node joins nothing");
+        throw new IllegalStateException("a standalone node cannot join a group");
       }
 
       @Override
       public void leave(Group group) {
-        throw new IllegalStateException("a standalone node has nothing to leave");
+        throw new IllegalStateException("a standalone node cannot leave a group");
       }
 
       @Override
       public void multicast(Group group, byte[] message) {
-        throw new IllegalStateException("a standalone node has nobody to tell");
+        throw new IllegalStateException("a standalone node cannot send messages");
       }
 
       @Override
       public void multicastBulk(Group group, List<byte[]> messages) {
-        throw new IllegalStateException("a standalone node brings nobody up to date");
+        throw new IllegalStateException("a standalone node cannot send updates");
       }
 
       @Override
       public void readVotes(long asked) {
-        throw new IllegalStateException("a standalone node counts no votes");
+        throw new IllegalStateException("a standalone node has no votes");
       }
     };
   }

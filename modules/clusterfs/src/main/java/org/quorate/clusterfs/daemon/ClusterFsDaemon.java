@@ -51,7 +51,7 @@ public final class ClusterFsDaemon {
     ServiceManager.ready();
     mount.awaitEnd();
     if (!mount.isClosing()) {
-      LOG.error("the mount was taken away: ending, to be started again");
+      LOG.error("the file system was unmounted: exiting so that the service is restarted");
       System.exit(FAILED);
     }
   }

@@ -76,7 +76,7 @@ final class CorosyncConfFile implements AutoCloseable {
       carryOut(command);
     } catch (IOException failed) {
       if (first) {
-        LOG.error("{} cannot be written, and is tried again: {}", file, failed.getMessage());
+        LOG.error("cannot write {}, will retry: {}", file, failed.getMessage());
       }
       var unused =
           thread.schedule(() -> attempt(command, number, false), RETRY.toMillis(), MILLISECONDS);
@@ -108,7 +108,7 @@ final class CorosyncConfFile implements AutoCloseable {
     long running = corosync.version().getAsLong();
     long wanted = local().map(CorosyncConfRule::version).orElse(0L);
     if (running > 0 && running < wanted) {
-      LOG.info("corosync still runs with version {} of {}: it reads it again", running, file);
+      LOG.info("corosync is still running with version {} of {}: reloading it", running, file);
       corosync.reload();
       reloaded.run();
       lookLater(reloads + 1);
@@ -138,15 +138,15 @@ final class CorosyncConfFile implements AutoCloseable {
       if (error.isPresent()) {
 
         LOG.error(
-            "version {} of corosync.conf is not taken over, with it Corosync would not start again:"
-                + " {}. Put /etc/pve/corosync.conf right, with a higher config_version",
+            "version {} of corosync.conf is not applied, because Corosync could not restart with"
+                + " it: {}. Correct /etc/pve/corosync.conf and increment its config_version",
             command.configVersion(),
             error.get());
         return;
       }
       staged.commit();
     }
-    LOG.info("{} is now the cluster's version {}", file, command.configVersion());
+    LOG.info("updated {} to the cluster's version {}", file, command.configVersion());
     if (command.reload() && local.isPresent()) {
       Thread.sleep(BEFORE_RELOAD);
       corosync.reload();

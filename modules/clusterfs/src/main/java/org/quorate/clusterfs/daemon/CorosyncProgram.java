@@ -82,8 +82,8 @@ record CorosyncProgram(List<String> testCommand, List<String> reloadCommand, Lon
     }
     if (code != 0) {
       LOG.warn(
-          "{} ended with {}: a node runs its old configuration, or took a part of the new one; the"
-              + " log of corosync on each node says which",
+          "{} exited with {}: a node still runs its old configuration, or applied only part of"
+              + " the new one; check the corosync log on each node",
           reloadCommand,
           code);
     }

@@ -68,7 +68,7 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
             + file
             + " is damaged ("
             + why.getMessage()
-            + "): put back a copy, or move it away to take the cluster's data");
+            + "): restore a backup of it, or move it aside to resynchronise from the cluster");
   }
 
   /** SQLite takes a file of no bytes for a new database; a full disk or a power cut leaves one. */
@@ -79,7 +79,7 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
       throw new StartupFailure(
           "the database "
               + file
-              + " is empty: put back a copy, or remove it to start with nothing");
+              + " is empty: restore a backup of it, or remove it to start with an empty configuration");
     }
   }
 
@@ -89,7 +89,7 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
     try {
       return record.map(EpochRecord::parse).orElse(EpochRecord.UNKNOWN);
     } catch (InvalidInput unknown) {
-      LOG.warn("the database's epoch record is not used: {}", unknown.getMessage());
+      LOG.warn("ignoring the database's epoch record: {}", unknown.getMessage());
       return EpochRecord.UNKNOWN;
     }
   }

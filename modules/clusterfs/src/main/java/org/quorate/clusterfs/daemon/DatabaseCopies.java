@@ -30,8 +30,7 @@ final class DatabaseCopies implements AutoCloseable {
   static final int COPIES_MAX = 5;
 
   private static final String PREFIX = "config.db.before-sync-";
-  private static final String FAILED =
-      "no copy of the database is kept before this synchronisation";
+  private static final String FAILED = "cannot back up the database before this synchronisation";
   private static final String UNFINISHED = ".unfinished";
 
   private static final DateTimeFormatter NAME =
@@ -87,7 +86,7 @@ final class DatabaseCopies implements AutoCloseable {
     Path unfinished = copy.resolveSibling(copy.getFileName() + UNFINISHED);
     snapshot.copyTo(unfinished);
     Files.move(unfinished, copy);
-    LOG.info("the database before this synchronisation is kept as {}", copy);
+    LOG.info("backed up the database to {} before this synchronisation", copy);
     removeOld();
   }
 

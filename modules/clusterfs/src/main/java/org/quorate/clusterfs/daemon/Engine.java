@@ -223,7 +223,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
       try {
         store.apply(postponed);
       } catch (IOException failed) {
-        LOG.debug("the times of locks were not stored: {}", failed.getMessage());
+        LOG.debug("cannot store the lock timestamps: {}", failed.getMessage());
       }
     }
   }

@@ -25,7 +25,7 @@ final class FailStopStore implements Store {
   @Override
   public synchronized void apply(List<RowChange> changes) throws IOException {
     if (over) {
-      throw new IOException("nothing is stored after a failure until the database is opened anew");
+      throw new IOException("writes are refused after a failure until the database is reopened");
     }
     try {
       store.apply(changes);

@@ -39,7 +39,7 @@ final class FreeSpace {
     } catch (IOException failed) {
       Files.deleteIfExists(trial);
       throw new IOException(
-          "there are no %d MiB to write in %s (%s)"
+          "cannot write %d MiB to %s (%s)"
               .formatted(BYTES >> 20, trial.getParent(), failed.getMessage()),
           failed);
     }

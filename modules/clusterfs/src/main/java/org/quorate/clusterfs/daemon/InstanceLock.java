@@ -25,9 +25,9 @@ final class InstanceLock implements AutoCloseable {
       if (lock == null) {
         channel.close();
         throw new StartupFailure(
-            "another quorate-clusterfs runs on this node (it holds "
+            "another quorate-clusterfs is already running on this node (it holds "
                 + file
-                + "): 'systemctl status quorate-clusterfs' shows it");
+                + "): see 'systemctl status quorate-clusterfs'");
       }
       return new InstanceLock(channel);
     } catch (IOException failed) {

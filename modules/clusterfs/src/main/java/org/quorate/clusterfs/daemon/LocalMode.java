@@ -16,7 +16,7 @@ final class LocalMode {
             + settings.mountPoint()
             + " is this node's own copy, no other node sees its changes";
     LOG.warn("{}; {} is ignored", what, settings.corosyncConf());
-    LOG.warn("when done: end this process, then start quorate-clusterfs without --local");
+    LOG.warn("when done, stop this process, then start quorate-clusterfs without --local");
     clusterLog.accept(what);
   }
 }

@@ -62,7 +62,7 @@ final class Node implements Recovery.Work, AutoCloseable {
 
   @Override
   public void stopped(String reason) {
-    String sentence = reason + ": this node is read-only until its disk takes changes again";
+    String sentence = reason + ": this node is read-only until its disk is writable again";
     LOG.error(sentence);
     warnCluster(sentence);
   }
@@ -82,7 +82,7 @@ final class Node implements Recovery.Work, AutoCloseable {
     old.close();
     behind.publishAll(() -> tree.follow(next.tree()));
     next.start(behind);
-    String sentence = "the database takes changes again: this node goes on";
+    String sentence = "the database is writable again: this node resumes normal operation";
     LOG.info(sentence);
     warnCluster(sentence);
   }

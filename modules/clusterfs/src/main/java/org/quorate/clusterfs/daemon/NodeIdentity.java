@@ -39,7 +39,8 @@ final class NodeIdentity {
     } catch (NoSuchFileException standalone) {
       return Optional.empty();
     } catch (IOException failed) {
-      throw new StartupFailure(file + " cannot be read (" + failed.getMessage() + "): run as root");
+      throw new StartupFailure(
+          "cannot read " + file + " (" + failed.getMessage() + "): run as root");
     }
   }
 
@@ -57,7 +58,7 @@ final class NodeIdentity {
       return new NodeName(ReadLimit.DEFAULT.readString(file).strip().split("\\.", 2)[0]);
     } catch (IOException | InvalidInput wrong) {
       throw new StartupFailure(
-          "this host's name cannot be a node's name ("
+          "the host name is not a valid node name ("
               + wrong.getMessage()
               + "): set it with hostnamectl");
     }
@@ -75,7 +76,7 @@ final class NodeIdentity {
                           file
                               + " has no node '"
                               + name
-                              + "': this host was renamed or the file is another cluster's"));
+                              + "': this host was renamed, or the file belongs to another cluster"));
       return local.nodeId().isPresent() ? local.nodeId().get() : askCorosync(name, file);
     } catch (InvalidInput broken) {
       throw new StartupFailure(file + " cannot be used: " + broken.getMessage());
@@ -89,10 +90,10 @@ final class NodeIdentity {
     } catch (CorosyncUnavailable away) {
       throw new StartupFailure(
           file
-              + " gives "
+              + " has no 'nodeid' for "
               + name
-              + " no 'nodeid', and Corosync does not run to tell it: start corosync first, or add"
-              + " the number that 'corosync-quorumtool -s' shows");
+              + ", and Corosync is not running to report it: start corosync first, or add the ID"
+              + " that 'corosync-quorumtool -s' shows");
     }
   }
 

@@ -30,7 +30,7 @@ final class OwnAddress {
         .or(OwnAddress::ofInterfaces)
         .orElseGet(
             () -> {
-              LOG.warn("{} has no address: add it to /etc/hosts", nodeName);
+              LOG.warn("cannot resolve {}: add it to /etc/hosts", nodeName);
               return "127.0.0.1";
             });
   }

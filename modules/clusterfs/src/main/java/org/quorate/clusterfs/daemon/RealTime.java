@@ -64,8 +64,8 @@ final class RealTime {
       LOG.debug("{} threads have real-time priority", raised.size());
     } catch (IOException refused) {
       LOG.warn(
-          "no real-time priority ({}): on a loaded host changes of configuration files take long;"
-              + " let the daemon have CAP_SYS_NICE",
+          "no real-time priority ({}): configuration changes will be slow on a loaded host;"
+              + " grant the daemon CAP_SYS_NICE",
           refused.getMessage());
     }
   }
@@ -92,7 +92,7 @@ final class RealTime {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment priority = arena.allocateFrom(JAVA_INT, PRIORITY); // struct sched_param
       if ((int) SET_SCHEDULER.invokeExact(thread, SCHED_RR, priority) != 0 && isThere(thread)) {
-        throw new IOException("the kernel refuses it");
+        throw new IOException("denied by the kernel");
       }
     } catch (IOException refused) {
       throw refused;

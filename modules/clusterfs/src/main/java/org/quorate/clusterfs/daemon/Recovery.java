@@ -51,7 +51,7 @@ final class Recovery implements AutoCloseable {
   /** A change could not be stored. Does not wait. */
   void failed(String reason) {
     if (!failures.offer(reason)) {
-      LOG.debug("another failure waits already");
+      LOG.debug("a recovery is already pending");
     }
   }
 
@@ -65,7 +65,7 @@ final class Recovery implements AutoCloseable {
           pause = first;
         }
         do {
-          LOG.info("the database is opened anew in {} s", pause.toSeconds());
+          LOG.info("reopening the database in {} s", pause.toSeconds());
           Thread.sleep(pause);
           pause = longer(pause);
         } while (!succeeds());
@@ -86,10 +86,10 @@ final class Recovery implements AutoCloseable {
       work.again();
       return true;
     } catch (StartupFailure | IOException still) {
-      LOG.warn("this node stays as it is: {}", still.getMessage());
+      LOG.warn("cannot recover, this node stays read-only: {}", still.getMessage());
       return false;
     } catch (RuntimeException bug) {
-      LOG.error("this node stays as it is", bug);
+      LOG.error("cannot recover, this node stays read-only", bug);
       return false;
     }
   }

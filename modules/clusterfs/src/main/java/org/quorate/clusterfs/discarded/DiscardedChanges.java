@@ -98,7 +98,7 @@ public final class DiscardedChanges {
       announce.accept(sentence);
       removeOld(now);
     } catch (IOException failed) {
-      LOG.error("{} discarded by a merge cannot be kept in {}", many, directory, failed);
+      LOG.error("{} discarded by a merge cannot be saved in {}", many, directory, failed);
       announce.accept(
           "%s of this node discarded by a merge could not be saved in %s: %s"
               .formatted(many, directory, failed.getMessage()));
@@ -119,14 +119,14 @@ public final class DiscardedChanges {
     try {
       write(root, file);
     } catch (IOException failed) {
-      LOG.error("'{}', discarded by a merge, cannot be kept", file.path(), failed);
+      LOG.error("'{}', discarded by a merge, cannot be saved", file.path(), failed);
     }
   }
 
   private static void write(Path root, DiscardedFile file) throws IOException {
     Path target = below(root, file.path()).normalize();
     if (!target.startsWith(root)) {
-      throw new IOException("the path '" + file.path() + "' leads out of the tree");
+      throw new IOException("the path '" + file.path() + "' points outside the tree");
     }
     byte[] own = file.own();
     switch (file.kind()) {
@@ -172,7 +172,7 @@ public final class DiscardedChanges {
           Instant time = NAME.parse(name.substring(0, name.indexOf('-')), Instant::from);
           out.add(new DiscardedSet(one, time, changes(one)));
         } catch (DateTimeException notOurs) {
-          LOG.debug("{} is not ours", one);
+          LOG.debug("{} was not created by quorate-clusterfs", one);
         }
       }
     } catch (NoSuchFileException none) {

@@ -19,9 +19,9 @@ final class DiscardedReport {
         .append(files.size() == 1 ? " change" : " changes")
         .append(" of this node discarded at ")
         .append(now)
-        .append(", when it took over the cluster's configuration.\n")
-        .append("The files as they were here are in files/. Each difference below leads from\n")
-        .append("what the cluster has (-) to what this node had (+).\n");
+        .append(", when it synchronised with the cluster's configuration.\n")
+        .append("This node's versions of the files are in files/. Each diff below leads from\n")
+        .append("the cluster's version (-) to this node's version (+).\n");
     for (DiscardedFile file : files) {
       out.append('\n').append(heading(file, nodeName)).append('\n');
       out.append(UnifiedDiff.of(file.path(), file.kept(), file.own()).text());

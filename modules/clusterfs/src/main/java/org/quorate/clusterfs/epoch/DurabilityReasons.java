@@ -11,7 +11,7 @@ import org.quorate.clusterfs.Votes;
  * be.
  */
 final class DurabilityReasons {
-  private static final String FINDING = "the members are finding together";
+  private static final String FINDING = "the cluster membership is still forming";
 
   private DurabilityReasons() {}
 
@@ -21,7 +21,7 @@ final class DurabilityReasons {
         : "nodes "
             + nodeids
             + " run pmxcfs: a change is acknowledged when it is on this node's disk; install"
-            + " quorate-clusterfs there to have it on a majority's";
+            + " quorate-clusterfs there to have changes stored on a majority of nodes first";
   }
 
   static String refused(boolean quorate, Optional<Round> round, Optional<Votes> votes) {
@@ -35,15 +35,15 @@ final class DurabilityReasons {
     if (!votes.get().suffice(here)) {
       return "quorate-clusterfs runs on nodes "
           + new TreeSet<>(here)
-          + " only, which are too few: start it on the others";
+          + " only, which is not a majority: start it on the other nodes";
     }
     SortedSet<Integer> without = new TreeSet<>(votes.get().nodes().keySet());
     without.removeAll(here);
     if (!without.isEmpty()) {
       return "nodes "
           + without
-          + " run Corosync and not quorate-clusterfs, and the others have quorum by the quorum"
-          + " device only: start it there";
+          + " run Corosync but not quorate-clusterfs, and the other nodes have quorum only"
+          + " through the QDevice: start quorate-clusterfs there";
     }
     SortedSet<Integer> missing = new TreeSet<>(round.get().lastNodeids());
     missing.removeAll(here);
@@ -51,10 +51,10 @@ final class DurabilityReasons {
         ? FINDING
         : "nodes "
             + missing
-            + " may hold changes that this side lacks, for it has quorum by the quorum device only:"
-            + " start one of them; or, to give their changes up, stop corosync-qdevice here, take"
-            + " 'device' out of /etc/corosync/corosync.conf and run 'corosync-cfgtool -R' and"
-            + " 'pvecm expected "
+            + " may have changes that this partition lacks, because it has quorum only through the"
+            + " QDevice: start one of them; or, to discard their changes, stop corosync-qdevice"
+            + " here, remove 'device' from /etc/corosync/corosync.conf and run 'corosync-cfgtool"
+            + " -R' and 'pvecm expected "
             + votes.get().of(here)
             + "'";
   }

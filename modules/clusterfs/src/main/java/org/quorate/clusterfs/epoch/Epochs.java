@@ -196,7 +196,7 @@ public final class Epochs implements RequestOutcomes {
   /** Some members are not Quorate's: changes belong to no epoch. */
   public void foreignRound(Set<Member> strangers) {
     progress = RoundProgress.beside(new TreeSet<>(Round.nodeids(strangers)));
-    giveUp("a member that knows no epochs joined");
+    giveUp("a member without epoch support joined");
     if (rules.speaks()) {
       out.accept(new Command.LogLine(Level.WARN, DurabilityReasons.foreign(progress.foreign())));
       if (record.comparable()) {
@@ -213,7 +213,9 @@ public final class Epochs implements RequestOutcomes {
    */
   public void begin(RoundId id, Election election, long start, Now now) {
     SortedMap<Member, EpochState> told =
-        election.past().orElseThrow(() -> new IllegalArgumentException("a round without pasts"));
+        election
+            .past()
+            .orElseThrow(() -> new IllegalArgumentException("a round has no epoch histories"));
     Round next = Round.of(id, election, told, start);
     boolean leads = next.leader().equals(self);
     progress =
@@ -267,7 +269,8 @@ public final class Epochs implements RequestOutcomes {
     progress = progress.opened();
     owed = true;
     unbroken = quorate;
-    return unordered.decide(round, id -> unanswered.unknown(id, "others had gone on"));
+    return unordered.decide(
+        round, id -> unanswered.unknown(id, "other nodes had continued without this node"));
   }
 
   /** The leader said CLOSED. */

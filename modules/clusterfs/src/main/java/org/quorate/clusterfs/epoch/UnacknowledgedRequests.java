@@ -54,7 +54,7 @@ final class UnacknowledgedRequests {
     for (PendingRequest request : take()) {
       Optional<Boolean> there = round.past().holds(round.start(), request.era(), request.version());
       if (there.isEmpty()) {
-        unknown(request.id(), "the cluster's past no longer tells");
+        unknown(request.id(), "the cluster's epoch history no longer covers it");
       } else if (there.get()) {
         waiting.add(request.inherited());
       } else {
@@ -71,7 +71,8 @@ final class UnacknowledgedRequests {
   void unknown(long id, String why) {
     out.accept(
         new Command.LogLine(
-            Level.WARN, "a change asked for on this node may have happened: " + why));
+            Level.WARN,
+            "a change requested on this node may or may not have been applied: " + why));
     out.accept(new Command.Complete(id, new Outcome.Failed(Errno.EIO)));
   }
 

@@ -161,9 +161,10 @@ public final class FuseMount implements AutoCloseable {
       return names.isEmpty()
           ? Optional.empty()
           : Optional.of(
-              "%s hides what was written there while it was not mounted, and no node has it: %s;"
+              ("%s hides local files that were written there while it was not mounted and are not"
+                          + " replicated: %s;")
                       .formatted(target, String.join(", ", names))
-                  + " stop this service, move it away and write it again afterwards");
+                  + " stop this service, move the files elsewhere, and copy them back after starting it");
     }
   }
 
@@ -253,7 +254,7 @@ public final class FuseMount implements AutoCloseable {
     closing = true;
     int result = Kernel.unmount(target, 0);
     if (result == -Kernel.EBUSY) {
-      LOG.info("{} is in use: it is unmounted lazily", target);
+      LOG.info("{} is busy: unmounting it lazily", target);
       result = Kernel.unmount(target, Kernel.MNT_DETACH);
     }
     if (result < 0) {

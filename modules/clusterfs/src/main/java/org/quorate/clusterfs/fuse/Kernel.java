@@ -63,7 +63,7 @@ final class Kernel {
     int fd = open("/dev/fuse", O_RDWR | O_CLOEXEC);
     if (fd < 0) {
       throw new IOException(
-          "/dev/fuse cannot be opened ("
+          "cannot open /dev/fuse ("
               + message(-fd)
               + "): load the kernel module with 'modprobe fuse' and run as root");
     }
@@ -196,6 +196,6 @@ final class Kernel {
   }
 
   private static IllegalStateException impossible(Throwable t) {
-    return new IllegalStateException("a system call could not be made", t);
+    return new IllegalStateException("cannot invoke a system call", t);
   }
 }

@@ -41,7 +41,7 @@ public final class MountGuard implements AutoCloseable {
   private static String script() throws IOException {
     try (InputStream in = MountGuard.class.getResourceAsStream(SCRIPT)) {
       if (in == null) {
-        throw new IOException("the installation lacks " + SCRIPT + ": install quorate again");
+        throw new IOException(SCRIPT + " is missing from the installation: reinstall quorate");
       }
       return new String(ReadLimit.DEFAULT.readBytes(in, SCRIPT), UTF_8);
     }

@@ -25,7 +25,7 @@ record Request(Opcode opcode, long unique, long node, Requester requester, ByteB
     ByteBuffer in = ByteBuffer.wrap(message).order(ByteOrder.nativeOrder());
     int length = in.getInt(0);
     if (length != message.length) {
-      throw new FsException(Errno.EINVAL, "a request that says " + length + " bytes");
+      throw new FsException(Errno.EINVAL, "a request that declares " + length + " bytes");
     }
     return new Request(
         Opcode.of(in.getInt(4)),
@@ -39,7 +39,7 @@ record Request(Opcode opcode, long unique, long node, Requester requester, ByteB
     try {
       return body.getInt();
     } catch (BufferUnderflowException cut) {
-      throw new FsException(Errno.EINVAL, "a cut request");
+      throw new FsException(Errno.EINVAL, "a truncated request");
     }
   }
 
@@ -47,13 +47,13 @@ record Request(Opcode opcode, long unique, long node, Requester requester, ByteB
     try {
       return body.getLong();
     } catch (BufferUnderflowException cut) {
-      throw new FsException(Errno.EINVAL, "a cut request");
+      throw new FsException(Errno.EINVAL, "a truncated request");
     }
   }
 
   Request skip(int bytes) throws FsException {
     if (bytes > body.remaining()) {
-      throw new FsException(Errno.EINVAL, "a cut request");
+      throw new FsException(Errno.EINVAL, "a truncated request");
     }
     body.position(body.position() + bytes);
     return this;
@@ -66,7 +66,7 @@ record Request(Opcode opcode, long unique, long node, Requester requester, ByteB
       end++;
     }
     if (end == body.limit()) {
-      throw new FsException(Errno.EINVAL, "a name without an end");
+      throw new FsException(Errno.EINVAL, "an unterminated name");
     }
     byte[] name = bytes(end - body.position());
     body.position(end + 1);
@@ -75,7 +75,7 @@ record Request(Opcode opcode, long unique, long node, Requester requester, ByteB
 
   byte[] bytes(int count) throws FsException {
     if (count < 0 || count > body.remaining()) {
-      throw new FsException(Errno.EINVAL, "a cut request");
+      throw new FsException(Errno.EINVAL, "a truncated request");
     }
     byte[] bytes = new byte[count];
     body.get(bytes);

@@ -79,7 +79,7 @@ public final class IpcService implements AutoCloseable {
   }
 
   private static void unavailable(Exception why) {
-    LOG.warn("programs that look for pmxcfs over libqb get no answer: {}", why.getMessage());
+    LOG.warn("the pmxcfs IPC service (libqb) is not available: {}", why.getMessage());
   }
 
   private void run() {
@@ -98,7 +98,7 @@ public final class IpcService implements AutoCloseable {
     } catch (IOException failed) {
       unavailable(failed);
     } catch (RuntimeException bug) {
-      LOG.error("programs that look for pmxcfs over libqb get no more answers", bug);
+      LOG.error("the pmxcfs IPC service (libqb) has stopped", bug);
     } finally {
       poll.close();
     }
@@ -107,15 +107,16 @@ public final class IpcService implements AutoCloseable {
   private MemorySegment opened(Libqb qb, Arena arena) throws IOException {
     MemorySegment service = qb.create(arena.allocateFrom(NAME), handlers(arena));
     if (service.equals(MemorySegment.NULL)) {
-      throw new IOException("libqb has no memory for the service " + NAME);
+      throw new IOException("libqb cannot allocate memory for the service " + NAME);
     }
     qb.pollHandlersSet(service, loop.handlers(arena));
     int result = qb.run(service);
     if (result == -EADDRINUSE) {
       throw new IOException(
-          "another process has the name "
+          "the IPC name "
               + NAME
-              + ": end the other pmxcfs or quorate-clusterfs, then start this one again");
+              + " is in use by another process: stop the other pmxcfs or quorate-clusterfs, then"
+              + " restart this one");
     }
     if (result < 0) {
       throw new IOException("libqb cannot open the service " + NAME + " (errno " + -result + ")");
@@ -147,7 +148,7 @@ public final class IpcService implements AutoCloseable {
       return -Response.EACCES;
     }
     if (peers.size() >= PEERS_MAX) {
-      LOG.warn("more than {} connections over libqb: one was refused", PEERS_MAX);
+      LOG.warn("more than {} libqb connections: refusing a new one", PEERS_MAX);
       return -Response.EAGAIN;
     }
     Libqb qb = libqb();
@@ -253,7 +254,7 @@ public final class IpcService implements AutoCloseable {
   private void send(Peer peer, byte[] answer) {
     long sent = libqb().responseSend(peer.connection(), answer);
     if (sent < 0) {
-      LOG.debug("process {} does not take its answer (errno {})", peer.pid(), -sent);
+      LOG.debug("cannot send the response to process {} (errno {})", peer.pid(), -sent);
     }
   }
 

@@ -146,6 +146,6 @@ final class Libqb {
   }
 
   private static IllegalStateException impossible(Throwable t) {
-    return new IllegalStateException("a function of libqb could not be called", t);
+    return new IllegalStateException("cannot call a libqb function", t);
   }
 }

@@ -44,7 +44,7 @@ final class Poll implements AutoCloseable {
   static Poll open() throws IOException {
     int fd = invoke(EVENTFD, 0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (fd < 0) {
-      throw new IOException("this process has no file descriptor left: raise its limit");
+      throw new IOException("this process has run out of file descriptors: raise its limit");
     }
     return new Poll(fd);
   }
@@ -102,7 +102,7 @@ final class Poll implements AutoCloseable {
     try {
       return (int) function.invokeWithArguments(arguments);
     } catch (Throwable impossible) { // a downcall throws only when its arguments have wrong types
-      throw new AssertionError("a system call could not be made", impossible);
+      throw new AssertionError("cannot invoke a system call", impossible);
     }
   }
 }

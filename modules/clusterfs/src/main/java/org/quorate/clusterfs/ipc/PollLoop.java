@@ -192,6 +192,6 @@ final class PollLoop {
   }
 
   private static IllegalStateException impossible(Throwable t) {
-    return new IllegalStateException("a function of libqb could not be called", t);
+    return new IllegalStateException("cannot call a libqb function", t);
   }
 }

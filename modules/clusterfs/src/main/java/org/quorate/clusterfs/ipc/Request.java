@@ -130,7 +130,7 @@ sealed interface Request {
     String ident = WireReader.cString(in.bytes(identLength));
     String tag = WireReader.cString(in.bytes(tagLength));
     if (priority > 7) {
-      throw new InvalidInput("a log entry's priority is 0 to 7, not " + priority);
+      throw new InvalidInput("the priority of a log entry must be 0 to 7, not " + priority);
     }
     return new Log(priority, ident, tag, WireReader.cString(in.rest()));
   }
@@ -145,7 +145,7 @@ sealed interface Request {
   private static String line(WireReader in) {
     String line = WireReader.cString(in.rest());
     if (line.isBlank() || line.indexOf('\n') >= 0) {
-      throw new InvalidInput("a token to verify is one line");
+      throw new InvalidInput("a token to verify must be a single line");
     }
     return line;
   }
@@ -169,15 +169,14 @@ sealed interface Request {
       from += name.length() + 1; // a property's name is ASCII
     }
     if (count == 0 || names.size() < count || from < text.length) {
-      throw new InvalidInput(
-          "a request for " + count + " properties holds " + names.size() + " of them");
+      throw new InvalidInput("a request for " + count + " properties contains " + names.size());
     }
     return new Properties(guest, names);
   }
 
   private static String property(String name) {
     if (!PROPERTY.matcher(name).matches()) {
-      throw new InvalidInput("a property's name has 1 to 64 letters, digits, '_' and '-'");
+      throw new InvalidInput("a property name must have 1 to 64 letters, digits, '_' and '-'");
     }
     return name;
   }

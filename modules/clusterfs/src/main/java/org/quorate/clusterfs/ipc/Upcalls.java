@@ -58,6 +58,6 @@ final class Upcalls {
   }
 
   private static void failedSilently(Throwable thrown) {
-    LOG.error("a request of libqb failed", thrown);
+    LOG.error("a libqb request failed", thrown);
   }
 }

@@ -52,7 +52,7 @@ public final class LogRing {
     long size = head.u32();
     long newest = head.u32();
     if (size != BYTES || buffer.length != BYTES) {
-      throw new InvalidInput("a cluster log of " + size + " bytes is not ours");
+      throw new InvalidInput("a cluster log has the unexpected size of " + size + " bytes");
     }
     List<LogEntry> newestFirst = new ArrayList<>();
     long position = newest;
@@ -61,7 +61,7 @@ public final class LogRing {
         && (position <= newest || position > newest + LogEntry.BYTES_MAX)
         && left-- > 0) {
       if (position < FIRST || position >= BYTES) {
-        throw new InvalidInput("a cluster log points outside itself");
+        throw new InvalidInput("a cluster log has an offset out of bounds");
       }
       WireReader in = new WireReader(buffer, (int) position, "a cluster log entry");
       long previous = in.u32();

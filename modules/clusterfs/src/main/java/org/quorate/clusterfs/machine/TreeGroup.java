@@ -200,7 +200,9 @@ final class TreeGroup implements Application {
 
   @Override
   public void commit(Now now) {
-    Index wanted = leader.orElseThrow(() -> new InvalidInput("an update ends that never started"));
+    Index wanted =
+        leader.orElseThrow(
+            () -> new InvalidInput("received the end of an update that never started"));
     TreeSync.Committed committed = TreeSync.commit(tree, wanted, updates);
     Tree before = tree;
     Optional<Long> common = epochs.commonVersion();
@@ -378,7 +380,7 @@ final class TreeGroup implements Application {
     if (version == 0) {
       out.accept(
           new Command.LogLine(
-              Level.ERROR, "corosync.conf has no config_version: the local file stays as it is"));
+              Level.ERROR, "corosync.conf has no config_version: the local file is not updated"));
       return;
     }
     out.accept(new Command.WriteCorosyncConf(entry.data(), version, reload));

@@ -49,7 +49,7 @@ public final class Comparison {
    */
   public static Tally of(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      throw new InvalidInput("there is no directory " + directory);
+      throw new InvalidInput("directory " + directory + " does not exist");
     }
     Comparison comparison = new Comparison(directory);
     if (comparison.isEmpty()) {
@@ -79,7 +79,7 @@ public final class Comparison {
     } catch (InvalidInput | JacksonException damaged) {
       why = String.valueOf(damaged.getMessage());
     } catch (NoSuchFileException gone) {
-      why = "it is not there";
+      why = "it does not exist";
     } catch (IOException damaged) {
       why = String.valueOf(damaged.getMessage());
     }
@@ -91,7 +91,7 @@ public final class Comparison {
     List<String> missing = recordings.missingVectors();
     if (!missing.isEmpty()) {
       tally.wrong(
-          "INDEX.json lists %d files that are not here, the first is %s"
+          "INDEX.json lists %d files that are missing, the first is %s"
               .formatted(missing.size(), missing.getFirst()));
     }
     int changes = 0;
@@ -124,7 +124,8 @@ public final class Comparison {
           .ifPresent(
               tree ->
                   tally.note(
-                      file.getFileName() + " opens, but no .json says what should be in it"));
+                      file.getFileName()
+                          + " is readable, but no .json file describes its expected content"));
     }
   }
 
@@ -133,22 +134,22 @@ public final class Comparison {
     try {
       Tree tree = TreeLoader.load(database.rows());
       if (!tree.index().equals(database.index())) {
-        wrong(database, "its rows give another STATE index");
+        wrong(database, "its rows produce a different STATE index");
       }
       if (!tree.checksum().equals(database.checksum())) {
-        wrong(database, "its rows give another VERIFY checksum");
+        wrong(database, "its rows produce a different VERIFY checksum");
       }
     } catch (InvalidInput refused) {
       wrong(database, String.valueOf(refused.getMessage()));
     }
     if (database.sqlite().isEmpty()) {
-      tally.note(database.name() + ": no .sqlite file of it");
+      tally.note(database.name() + ": its .sqlite file is missing");
     }
     database
         .sqlite()
         .flatMap(file -> read(file, Comparison::rows))
         .filter(rows -> !database.holds(rows))
-        .ifPresent(rows -> wrong(database, "the .sqlite file has other rows"));
+        .ifPresent(rows -> wrong(database, "the .sqlite file has different rows"));
   }
 
   private void wrong(RecordedDatabase database, String why) {
@@ -204,9 +205,9 @@ public final class Comparison {
     }
     for (RecordedDatabase database : databases) {
       if (!passed.contains(database.name())) {
-        tally.note("database " + database.name() + ": no replayed process came to its version");
+        tally.note("database " + database.name() + ": no replayed process reached its version");
       } else if (!reached.contains(database.name())) {
-        wrong(database, "processes came to its version, with other rows");
+        wrong(database, "processes reached its version, but with different rows");
       }
     }
   }

@@ -84,7 +84,7 @@ public final class Recordings {
       throw new InvalidInput("zero_padded_to is " + length);
     }
     if (json.path("length").asInt(length) != length) {
-      throw new InvalidInput("it has " + length + " bytes but says " + json.path("length"));
+      throw new InvalidInput("it has " + length + " bytes but declares " + json.path("length"));
     }
     return Arrays.copyOf(used, length);
   }

@@ -28,7 +28,7 @@ final class RoundTrip {
       int at = Arrays.mismatch(written, wanted);
       return at < 0
           ? Optional.empty()
-          : Optional.of("written again it differs from byte " + at + " on");
+          : Optional.of("re-encoded, it differs from byte " + at + " on");
     } catch (InvalidInput refused) {
       return Optional.of("cannot be read: " + refused.getMessage());
     }

@@ -83,7 +83,7 @@ public final class ClusterFsSocket implements AutoCloseable {
       } catch (ClosedChannelException closed) {
         return;
       } catch (IOException failed) {
-        LOG.warn("a connection could not be taken: {}", failed.getMessage());
+        LOG.warn("cannot accept a connection: {}", failed.getMessage());
       }
     }
   }
@@ -110,7 +110,7 @@ public final class ClusterFsSocket implements AutoCloseable {
       return false;
     }
     if (!connections.tryAcquire()) {
-      LOG.warn("more than {} connections: one was refused", CONNECTIONS_MAX);
+      LOG.warn("more than {} connections: refusing a new one", CONNECTIONS_MAX);
       return false;
     }
     return true;
@@ -120,7 +120,7 @@ public final class ClusterFsSocket implements AutoCloseable {
     try (peer) {
       converse(peer, new LineReader(peer));
     } catch (IOException gone) {
-      LOG.debug("a peer left", gone);
+      LOG.debug("a client disconnected", gone);
     } finally {
       open.remove(peer);
       connections.release();
@@ -179,7 +179,7 @@ public final class ClusterFsSocket implements AutoCloseable {
     long thread = request.path("thread").asLong(0);
     UserId user = UserId.parse(request.path("user").asString(""));
     try (ThreadAuthors.Announced announced = announcements.announce(thread, user)) {
-      LOG.trace("{}: thread {} works for {}", announced, thread, user);
+      LOG.trace("{}: thread {} acts on behalf of {}", announced, thread, user);
       send(peer, SocketRequests.ok());
       awaitEnd(lines);
     }
@@ -228,7 +228,7 @@ public final class ClusterFsSocket implements AutoCloseable {
         // the client would take its kept connection for alive and send a request into it.
         peer.shutdownOutput();
       } catch (IOException gone) {
-        LOG.debug("a peer left", gone);
+        LOG.debug("a client disconnected", gone);
       }
     }
     Files.deleteIfExists(path);

@@ -51,7 +51,7 @@ final class RecordRequests {
                             + Quoted.of(path)
                             + "' has no change "
                             + number
-                            + ": ask for its list"));
+                            + ": list the history to see the valid numbers"));
     ok.set("entry", RecordLines.write(Lines.object(), content.entry()));
     content.previous().ifPresent(previous -> ok.put("previous", previous));
     content

@@ -202,7 +202,7 @@ final class SocketRequests {
       throw new InvalidInput("'value' must be base64");
     }
     if (value.length > VALUE_MAX) {
-      throw new InvalidInput("'value' has " + value.length + " bytes: at most " + VALUE_MAX);
+      throw new InvalidInput("'value' has " + value.length + " bytes; the limit is " + VALUE_MAX);
     }
     return value;
   }
@@ -214,7 +214,8 @@ final class SocketRequests {
     }
     String text = value.asString();
     if (text.length() > max) {
-      throw new InvalidInput("'" + name + "' has " + text.length() + " characters: at most " + max);
+      throw new InvalidInput(
+          "'" + name + "' has " + text.length() + " characters; the limit is " + max);
     }
     return text;
   }
@@ -222,8 +223,10 @@ final class SocketRequests {
   private static String sentence(FsException refused) {
     Errno errno = refused.errno();
     return switch (errno) {
-      case EACCES -> "the node is not quorate, so nothing shared can change";
-      case EBUSY -> "the node lost the cluster before the end was known: it may have happened";
+      case EACCES -> "the node is not quorate, so the cluster configuration is read-only";
+      case EBUSY ->
+          "the node lost contact with the cluster before the result was known: the operation"
+              + " may have been applied";
       case ENOENT -> "there is no such entry (" + refused.getMessage() + ")";
       case EPERM,
           EIO,
@@ -239,7 +242,7 @@ final class SocketRequests {
           ENOTEMPTY,
           ENOTSUP,
           ESTALE ->
-          "it failed: " + refused.getMessage();
+          "the operation failed: " + refused.getMessage();
     };
   }
 }

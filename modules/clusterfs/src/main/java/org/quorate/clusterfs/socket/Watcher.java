@@ -27,7 +27,7 @@ final class Watcher implements Runnable {
     if (events.offer(line)) {
       return true;
     }
-    LOG.warn("a watcher is {} events behind: dropped", BEHIND_MAX);
+    LOG.warn("disconnecting a watcher that is {} events behind", BEHIND_MAX);
     drop();
     return false;
   }
@@ -42,7 +42,7 @@ final class Watcher implements Runnable {
         }
       }
     } catch (IOException gone) {
-      LOG.debug("a watcher left", gone);
+      LOG.debug("a watcher disconnected", gone);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } finally {

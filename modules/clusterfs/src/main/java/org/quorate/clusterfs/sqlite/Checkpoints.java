@@ -63,7 +63,7 @@ final class Checkpoints implements AutoCloseable {
         move();
       }
     } catch (InterruptedException stop) {
-      LOG.debug("no more checkpoints");
+      LOG.debug("checkpoints have stopped");
     }
   }
 
@@ -71,7 +71,7 @@ final class Checkpoints implements AutoCloseable {
     try (Statement statement = connection.createStatement()) {
       statement.execute("PRAGMA wal_checkpoint(PASSIVE)");
     } catch (SQLException failed) {
-      LOG.warn("no checkpoint, the log grows: {}", failed.getMessage());
+      LOG.warn("checkpoint failed, the write-ahead log keeps growing: {}", failed.getMessage());
     }
   }
 

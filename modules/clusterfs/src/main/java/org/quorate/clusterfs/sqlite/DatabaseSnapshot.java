@@ -64,7 +64,7 @@ public final class DatabaseSnapshot implements AutoCloseable {
       if (result == SQLITE_OK) {
         return;
       }
-      why = "SQLite's error " + result;
+      why = "SQLite error " + result;
     } catch (SQLException failure) {
       why = String.valueOf(failure.getMessage());
     }

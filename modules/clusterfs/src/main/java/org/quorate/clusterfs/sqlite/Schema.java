@@ -27,14 +27,15 @@ final class Schema {
         texts(statement, "SELECT name FROM sqlite_master WHERE type = 'table' ORDER BY name");
     if (!tables.contains("tree")) {
       if (!tables.isEmpty()) {
-        throw damaged(file, "it holds " + quoted(tables) + " and no table 'tree'");
+        throw damaged(file, "it contains " + quoted(tables) + " but no table 'tree'");
       }
       return;
     }
     List<String> columns = texts(statement, "SELECT name FROM pragma_table_info('tree')");
     if (!columns.equals(COLUMNS)) {
       throw damaged(
-          file, "its table 'tree' is another or a newer program's, with " + quoted(columns));
+          file,
+          "its table 'tree' was created by another or a newer program, with " + quoted(columns));
     }
   }
 
@@ -58,7 +59,7 @@ final class Schema {
             + file
             + " is damaged ("
             + why
-            + "): put back a copy, or move it away to take the cluster's data");
+            + "): restore a backup of it, or move it aside to resynchronise from the cluster");
   }
 
   /** A failure of SQLite: a broken file, or something the file is not to blame for. */

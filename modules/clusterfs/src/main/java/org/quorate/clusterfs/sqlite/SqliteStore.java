@@ -348,7 +348,7 @@ public final class SqliteStore implements AutoCloseable {
         });
     connection.restartLog();
     if (freePageBytes(Long.MAX_VALUE) == 0) {
-      throw new IOException("it keeps no free pages; switch its auto_vacuum off");
+      throw new IOException("it keeps no free pages; disable its auto_vacuum");
     }
   }
 

@@ -36,7 +36,7 @@ final class AppendQueues {
   /** A member wants its turn; {@code position} changes were delivered before. */
   void asked(Member member, Turn turn, long position) {
     if (size >= MAX) {
-      throw new InvalidInput("more than " + MAX + " members want to append");
+      throw new InvalidInput("more than " + MAX + " members are waiting to append");
     }
     byPath
         .computeIfAbsent(turn.path(), path -> new ArrayDeque<>())

@@ -42,7 +42,7 @@ final class Backlog {
   void add(Queued change) {
     if (changes.size() >= MessageQueue.MAX) {
       throw new InvalidInput(
-          "more than " + MessageQueue.MAX + " messages wait for the end of an update");
+          "more than " + MessageQueue.MAX + " messages are queued until the end of an update");
     }
     last = last.then(change);
     changes.add(new Placed(change, last));
@@ -50,7 +50,7 @@ final class Backlog {
 
   void add(LeaderDecision decision) {
     if (decisions.size() >= MessageQueue.MAX) {
-      throw new InvalidInput("the leader says too much");
+      throw new InvalidInput("the leader sent too many messages");
     }
     decisions.add(decision);
   }

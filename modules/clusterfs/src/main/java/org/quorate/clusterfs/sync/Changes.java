@@ -218,7 +218,8 @@ final class Changes {
   private void order(ChangePosition upTo, Now now) {
     if (application.awaitsOrder() && !backlog.order(upTo) && strayedMillis.isEmpty()) {
       machine.log(
-          Level.WARN, "a lost member's message is missing here: what follows is not applied");
+          Level.WARN,
+          "a message from a departed member is missing on this node: later messages are not applied");
       strayedMillis = Optional.of(now.monotonicMillis());
     }
   }

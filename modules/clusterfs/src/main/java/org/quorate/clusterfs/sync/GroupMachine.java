@@ -228,7 +228,7 @@ public final class GroupMachine implements Participant {
       out.accept(new Command.Join(group));
     }
     if (changes.haveStrayed(now)) {
-      leave(Mode.LEAVE, "this node was not delivered what the leader was");
+      leave(Mode.LEAVE, "this node received different messages than the leader");
     }
     if (mode == Mode.SYNCED && members.areSettled() && members.size() > 1 && isLowest()) {
       verification
@@ -355,7 +355,7 @@ public final class GroupMachine implements Participant {
       if (version > group.protocolVersion()) {
         leave(
             Mode.VERSION_ERROR,
-            "node " + sender.nodeid() + " speaks a newer protocol: update this node");
+            "node " + sender.nodeid() + " uses a newer protocol version: upgrade this node");
       } else if (version == group.protocolVersion()) {
         receive(sender, Message.parse(bytes), bytes, now);
       } else {
@@ -420,7 +420,9 @@ public final class GroupMachine implements Participant {
 
   private void receiveNormal(Queued queued, Now now) {
     if (mode != Mode.SYNCED && !members.include(queued.sender())) {
-      leave(Mode.LEAVE, "a message of node " + queued.sender().nodeid() + ", not a member");
+      leave(
+          Mode.LEAVE,
+          "a message from node " + queued.sender().nodeid() + ", which is not a member");
     } else if (mode == Mode.START_SYNC) {
       deferred.add(queued);
     } else {
@@ -431,7 +433,11 @@ public final class GroupMachine implements Participant {
 
   private void syncStart(Member sender, Message.SyncStart start, Now now) {
     if (!members.hasLowestNode(sender)) {
-      log(Level.WARN, "node " + sender.nodeid() + " starts a round though it is not the lowest");
+      log(
+          Level.WARN,
+          "node "
+              + sender.nodeid()
+              + " started a synchronisation round although it does not have the lowest node ID");
     }
     round = start.round();
     members.ask();
@@ -476,7 +482,7 @@ public final class GroupMachine implements Participant {
   }
 
   private static String unexpected(Member sender, Message.Sync sync) {
-    return "an unexpected " + sync.getClass().getSimpleName() + " of node " + sender.nodeid();
+    return "an unexpected " + sync.getClass().getSimpleName() + " from node " + sender.nodeid();
   }
 
   private void collect(Member sender, Message.State state, Now now) {
@@ -559,7 +565,7 @@ public final class GroupMachine implements Participant {
 
   private void compare(Message.Verify verify) {
     if (verification.differs(verify)) {
-      leave(Mode.LEAVE, "this node's data is not the cluster's (wrong checksum)");
+      leave(Mode.LEAVE, "this node's data differs from the cluster's (wrong checksum)");
     }
   }
 

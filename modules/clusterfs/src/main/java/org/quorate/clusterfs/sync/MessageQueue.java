@@ -22,7 +22,8 @@ final class MessageQueue {
 
   void add(Queued added) {
     if (queue.size() >= MAX) {
-      throw new InvalidInput("more than " + MAX + " messages wait for the synchronisation");
+      throw new InvalidInput(
+          "more than " + MAX + " messages are queued until the end of the synchronisation");
     }
     int at = queue.size();
     while (at > 0 && isBefore(added.message(), queue.get(at - 1).message())) {

@@ -37,7 +37,7 @@ public final class Tree {
   public Entry root() {
     Entry root = entries.get(Entry.ROOT);
     if (root == null) {
-      throw new IllegalStateException("a tree has a root");
+      throw new IllegalStateException("a tree must have a root");
     }
     return root;
   }

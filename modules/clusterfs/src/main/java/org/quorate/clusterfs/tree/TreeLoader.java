@@ -121,7 +121,7 @@ public final class TreeLoader {
   private static void check(Entry entry) {
     boolean root = entry.inode() == Entry.ROOT;
     if (root ? !entry.name().isEmpty() || !entry.isDirectory() : Path.forbiddenName(entry.name())) {
-      throw refused("'" + Quoted.of(entry.name()) + "' cannot be an entry's name");
+      throw refused("'" + Quoted.of(entry.name()) + "' is not a valid entry name");
     }
     if (entry.name().indexOf('/') >= 0) {
       throw refused("'" + Quoted.of(entry.name()) + "' has a slash in its name");

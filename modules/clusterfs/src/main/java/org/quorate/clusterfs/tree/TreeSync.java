@@ -60,7 +60,8 @@ public final class TreeSync {
     }
     Tree next = TreeLoader.of(entries.values());
     if (!next.index().equals(leader)) {
-      throw new InvalidInput("after the synchronisation this node's tree is not the leader's");
+      throw new InvalidInput(
+          "after the synchronisation this node's tree differs from the leader's");
     }
     return new Committed(next, rows, changedPaths(tree, next));
   }

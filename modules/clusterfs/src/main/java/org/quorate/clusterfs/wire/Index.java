@@ -45,7 +45,7 @@ public record Index(
     long size = in.u32();
     long bytes = in.u32();
     if (bytes != payload.length || bytes != FIXED + IndexEntry.BYTES * size) {
-      throw new InvalidInput("an index of " + size + " entries says it has " + bytes + " bytes");
+      throw new InvalidInput("an index of " + size + " entries declares " + bytes + " bytes");
     }
     List<IndexEntry> entries = new ArrayList<>((int) size);
     for (long i = 0; i < size; i++) {

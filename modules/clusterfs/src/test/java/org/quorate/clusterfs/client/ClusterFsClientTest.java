@@ -103,12 +103,12 @@ class ClusterFsClientTest {
 
   @Test
   void noDaemonAndASilentDaemonAreToldInOneSentence() throws IOException {
-    assertThatThrownBy(() -> client().info()).hasMessageContaining("is it running?");
+    assertThatThrownBy(() -> client().info()).hasMessageContaining("check that it is running");
     try (FakeClusterFs daemon = daemon(line -> "")) {
-      assertThatThrownBy(() -> impatient().info()).hasMessageContaining("no answer in time");
+      assertThatThrownBy(() -> impatient().info()).hasMessageContaining("did not respond in time");
     }
     try (FakeClusterFs daemon = daemon(line -> "nonsense\n")) {
-      assertThatThrownBy(() -> client().info()).hasMessageContaining("its protocol");
+      assertThatThrownBy(() -> client().info()).hasMessageContaining("invalid response");
     }
   }
 
@@ -143,7 +143,7 @@ class ClusterFsClientTest {
     ClusterFsClient client = impatient();
     try (FakeClusterFs daemon = daemon(line -> line.contains("first") ? "" : "{\"ok\":true}\n")) {
       assertThatThrownBy(() -> client.statusSet("first", new byte[1]))
-          .hasMessageContaining("no answer in time");
+          .hasMessageContaining("did not respond in time");
       client.statusSet("second", new byte[1]);
       assertThat(daemon.connections()).isEqualTo(2);
     }

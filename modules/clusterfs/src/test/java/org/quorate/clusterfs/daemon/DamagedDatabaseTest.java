@@ -89,7 +89,7 @@ class DamagedDatabaseTest {
         .isInstanceOf(StartupFailure.class)
         .hasMessageContaining(file.toString())
         .hasMessageContaining(why)
-        .hasMessageMatching("(?s).*: put back a copy, or (re)?move it.*");
+        .hasMessageMatching("(?s).*: restore a backup of it, or (re)?move it.*");
   }
 
   @Test
@@ -118,10 +118,10 @@ class DamagedDatabaseTest {
         "UPDATE tree SET name = 'version' WHERE inode = 0 | row 0 is named 'version'",
         "DELETE FROM tree WHERE inode = 0 | row 0 (__version__) is missing",
         "UPDATE tree SET name = 'a/b' WHERE inode = 4 | a slash in its name",
-        "UPDATE tree SET name = '..' WHERE inode = 4 | cannot be an entry's name",
+        "UPDATE tree SET name = '..' WHERE inode = 4 | is not a valid entry name",
         "INSERT INTO tree VALUES (20,9,20,1,1,8,'100.conf',NULL) | guest 100 has two",
-        "ALTER TABLE tree ADD COLUMN owner INTEGER | another or a newer program's",
-        "ALTER TABLE tree RENAME COLUMN mtime TO changed | another or a newer program's",
+        "ALTER TABLE tree ADD COLUMN owner INTEGER | another or a newer program",
+        "ALTER TABLE tree RENAME COLUMN mtime TO changed | another or a newer program",
         "ALTER TABLE tree RENAME TO trees | no table 'tree'",
       })
   void whatIsNoTreeIsRefused(String damage, String why) throws SQLException {

@@ -18,7 +18,7 @@ class MountPointTest {
     Files.writeString(dir.resolve("storage.cfg"), "dir: local");
     Files.writeString(dir.resolve("datacenter.cfg"), "keyboard: de");
     assertThat(FuseMount.hiddenBy(dir).orElseThrow())
-        .startsWith(dir + " hides what was written there while it was not mounted")
+        .startsWith(dir + " hides local files that were written there while it was not mounted")
         .contains("datacenter.cfg, storage.cfg; stop this service");
   }
 }

@@ -275,7 +275,7 @@ class IpcServiceTest {
             () ->
                 assertThat(dir.resolve("b/log"))
                     .content()
-                    .contains("another process has the name pve2: end the other"));
+                    .contains("the IPC name pve2 is in use by another process: stop the other"));
     assertThat(client("b").durability().writable()).isTrue();
     assertThat(asked(ROOT, request(2)).getFirst()).startsWith("2 0 ");
   }

@@ -116,7 +116,7 @@ class LocalModeTest {
         .isInstanceOf(AccessDeniedException.class);
     assertThat(space.run(command("-l").toArray(String[]::new)))
         .startsWith("1 ")
-        .contains("another quorate-clusterfs runs on this node");
+        .contains("another quorate-clusterfs is already running on this node");
     stop(member);
 
     Process local = start("-l");
@@ -128,7 +128,7 @@ class LocalModeTest {
     assertThat(Files.readString(pve.resolve(".clusterlog"))).contains("LOCAL MODE");
     assertThat(space.run(command().toArray(String[]::new)))
         .startsWith("1 ")
-        .contains("another quorate-clusterfs runs on this node");
+        .contains("another quorate-clusterfs is already running on this node");
     stop(local);
 
     Process again = start();
@@ -145,6 +145,6 @@ class LocalModeTest {
         .startsWith("0 Usage: quorate-clusterfs [--local]");
     assertThat(space.run(command("-v").toArray(String[]::new))).startsWith("0 quorate-clusterfs ");
     assertThat(space.run(command("--loca").toArray(String[]::new)))
-        .startsWith("1 quorate-clusterfs: there is no option '--loca'");
+        .startsWith("1 quorate-clusterfs: unknown option '--loca'");
   }
 }

@@ -133,7 +133,7 @@ class QuorumDeviceTest {
         .untilAsserted(
             () ->
                 assertThat(Files.readString(at(2, ".quorate")))
-                    .contains("\"writable\": 0", "nodes [1] may hold changes"));
+                    .contains("\"writable\": 0", "nodes [1] may have changes"));
   }
 
   private void awaitWhole() {

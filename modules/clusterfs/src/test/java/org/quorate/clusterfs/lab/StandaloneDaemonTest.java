@@ -97,7 +97,9 @@ class StandaloneDaemonTest {
       assertThat(Files.readString(pve.resolve("f" + i))).isEqualTo("content " + i);
     }
     String another = space.run(command().toArray(String[]::new));
-    assertThat(another).startsWith("1 ").contains("another quorate-clusterfs runs on this node");
+    assertThat(another)
+        .startsWith("1 ")
+        .contains("another quorate-clusterfs is already running on this node");
 
     daemon.destroy();
     assertThat(daemon.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -163,7 +165,7 @@ class StandaloneDaemonTest {
     assertThat(daemon.isAlive()).isTrue();
     assertThat(Priorities.of(daemon.toHandle())).contains("engine 2 99");
     String log = Files.readString(dir.resolve("log"));
-    assertThat(log).contains("this node is read-only").contains("takes changes again");
+    assertThat(log).contains("this node is read-only").contains("is writable again");
     daemon.destroyForcibly().waitFor();
 
     start();

@@ -69,7 +69,7 @@ class RecordingsTest {
     // the reserved field, which is written as 0
     Files.writeString(file, text.replaceFirst("(\"hex\": \"[0-9a-f]{24})00", "$101"));
     assertThat(Comparison.of(directory).differences())
-        .containsExactly(file.getFileName() + ": written again it differs from byte 12 on");
+        .containsExactly(file.getFileName() + ": re-encoded, it differs from byte 12 on");
   }
 
   @Test
@@ -114,7 +114,8 @@ class RecordingsTest {
         Files.readString(json)
             .replaceFirst("(?s)(?<m>\"inode\": 4,.*?\"mtime\": )\\d+", "${m}12345"));
     assertThat(Comparison.of(directory).differences())
-        .contains("database 3-before-partial: processes came to its version, with other rows");
+        .contains(
+            "database 3-before-partial: processes reached its version, but with different rows");
   }
 
   @Test
@@ -159,7 +160,7 @@ class RecordingsTest {
   void anEmptyOrMissingDirectoryIsRefused() {
     assertThatThrownBy(() -> Comparison.of(temp)).hasMessageContaining("no recordings in");
     assertThatThrownBy(() -> Comparison.of(temp.resolve("none")))
-        .hasMessageContaining("there is no directory");
+        .hasMessageContaining("does not exist");
     assertThat(List.of(Kind.values())).hasSize(5);
   }
 }

@@ -108,7 +108,7 @@ class ClusterFsSocketTest {
         @Override
         public List<HistoryEntry> history(String path, int limit) throws IOException {
           if (path.equals("off")) {
-            throw new IOException("the history is off: disk full");
+            throw new IOException("the history is disabled: disk full");
           }
           return path.equals(CHANGE.path()) ? List.of(CHANGE) : List.of();
         }
@@ -219,7 +219,7 @@ class ClusterFsSocketTest {
   @Test
   void badRequestsAreRefusedInOneSentence() {
     assertRefused(() -> client().history("../etc/shadow", 1), "not a path below /etc/pve");
-    assertRefused(() -> client().history("off", 1), "the history is off: disk full");
+    assertRefused(() -> client().history("off", 1), "the history is disabled: disk full");
     assertRefused(() -> client().historyContent("storage.cfg", 8), "has no change 8");
     assertRefused(() -> client().statusSet("k", new byte[40_000]), "at most 32768");
     assertRefused(() -> client().statusSet("a key", new byte[1]), "without spaces");

@@ -26,7 +26,7 @@ public record ConfNode(
     links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
     requireLinks(links);
     if (nodeId == 0) {
-      throw new InvalidInput("The node id 0 of " + name + " is not 1 or more");
+      throw new InvalidInput("The node id 0 of " + name + " is invalid: use 1 or more");
     }
     if (votes < 0) {
       throw new InvalidInput("The node " + name + " cannot have " + votes + " votes");
@@ -55,7 +55,7 @@ public record ConfNode(
   void requireDistinctFrom(List<ConfNode> nodes) {
     for (ConfNode other : nodes) {
       if (other.name().equals(name)) {
-        throw new InvalidInput("The node " + name + " is in the cluster already");
+        throw new InvalidInput("The node " + name + " is already in the cluster");
       }
       if (other.nodeId() == nodeId) {
         throw new InvalidInput(
@@ -65,7 +65,7 @@ public record ConfNode(
       for (LinkAddress address : links.values()) {
         if (other.links().containsValue(address)) {
           throw new InvalidInput(
-              "The address %s of %s belongs to the node %s already"
+              "The address %s of %s is already used by node %s"
                   .formatted(address, name, other.name()));
         }
       }

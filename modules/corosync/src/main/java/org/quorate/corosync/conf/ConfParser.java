@@ -119,7 +119,7 @@ final class ConfParser {
     String value = Whitespace.strip(after);
     String key = open.element().path() + name;
     if (!KEY.matcher(key).matches()) {
-      throw broken(number, line, "'" + Quoted.of(key) + "' cannot be a key of Corosync's");
+      throw broken(number, line, "'" + Quoted.of(key) + "' is not a valid Corosync key");
     }
     add(new ConfItem.Key(line, number, name, value));
   }
@@ -138,7 +138,7 @@ final class ConfParser {
 
   private static InvalidInput broken(int number, String line, String why) {
     return new InvalidInput(
-        "corosync.conf line %d: '%s' is not understood: %s"
+        "corosync.conf line %d: cannot parse '%s': %s"
             .formatted(number, Quoted.of(Whitespace.strip(line)), why));
   }
 }

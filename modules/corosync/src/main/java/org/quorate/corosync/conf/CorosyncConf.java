@@ -203,7 +203,7 @@ public final class CorosyncConf {
     for (ConfNode other : nodes) {
       if (!other.links().keySet().equals(added.links().keySet())) {
         throw new InvalidInput(
-            "The nodes of this cluster have the links %s: give %s an address on each of them"
+            "This cluster uses the links %s: give %s an address on each of them"
                 .formatted(other.links().keySet(), added.name()));
       }
     }
@@ -225,11 +225,10 @@ public final class CorosyncConf {
    */
   public CorosyncConf withoutNode(NodeName name) {
     if (listed.stream().noneMatch(node -> node.name().equals(name))) {
-      throw new InvalidInput(
-          "There is no node " + name + " in the cluster: its nodes are " + names());
+      throw new InvalidInput("Node " + name + " is not in the cluster: its nodes are " + names());
     }
     if (listed.size() == 1) {
-      throw new InvalidInput("The node " + name + " is the cluster's last and cannot be removed");
+      throw new InvalidInput("Cannot remove node " + name + ": it is the last node of the cluster");
     }
     return edited(
         "nodelist",
@@ -248,8 +247,7 @@ public final class CorosyncConf {
    */
   public CorosyncConf withVotes(NodeName name, int votes) {
     if (node(name).isEmpty()) {
-      throw new InvalidInput(
-          "There is no node " + name + " in the cluster: its nodes are " + names());
+      throw new InvalidInput("Node " + name + " is not in the cluster: its nodes are " + names());
     }
     return edited(
         "nodelist",
@@ -266,7 +264,7 @@ public final class CorosyncConf {
     for (ConfNode node : nodes()) {
       if (node.links().containsKey(link) || !addresses.containsKey(node.name())) {
         throw new InvalidInput(
-            "Link " + link + " needs a free number, and an address of " + node.name());
+            "Link " + link + " needs an unused link number and an address for node " + node.name());
       }
     }
     return edited(

@@ -65,7 +65,7 @@ public final class PersistentConnection<C extends AutoCloseable> implements Auto
       try {
         old.close();
       } catch (Exception e) {
-        throw new IllegalStateException("a connection to corosync could not be closed", e);
+        throw new IllegalStateException("cannot close a connection to corosync", e);
       }
     }
   }

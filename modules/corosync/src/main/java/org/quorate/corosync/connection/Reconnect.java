@@ -90,7 +90,7 @@ public final class Reconnect<C extends AutoCloseable> implements AutoCloseable {
       } catch (CorosyncUnavailable unavailable) {
         String why = String.valueOf(unavailable.getMessage());
         if (!why.equals(told)) {
-          log.warn("{}: {}; trying again until it is there", name, why);
+          log.warn("{}: {}; retrying until it is available", name, why);
           told = why;
         }
         period = pause(period);

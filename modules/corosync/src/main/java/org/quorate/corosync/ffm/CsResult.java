@@ -49,15 +49,14 @@ public record CsResult(int code) {
   }
 
   private String sentence(String call) {
-    String answered = call + " answered " + this;
+    String answered = call + " returned " + this;
     return switch (code) {
-      case 2, 9 ->
-          "Corosync is not running on this node: 'pvecm status' says why (" + answered + ")";
+      case 2, 9 -> "Corosync is not running on this node: see 'pvecm status' (" + answered + ")";
       case 6 ->
           "Corosync is busy, perhaps forming a new membership: try again in a few seconds ("
               + answered
               + ")";
-      case 11 -> "Corosync refuses this user: run as root (" + answered + ")";
+      case 11 -> "Corosync denied access to this user: run as root (" + answered + ")";
       default -> "Corosync refused a request: " + answered;
     };
   }

@@ -28,7 +28,7 @@ final class LibC {
   static int eventDescriptor() {
     int fd = EVENTFD.callInt(0, EFD_CLOEXEC);
     if (fd < 0) {
-      throw new IllegalStateException("No file descriptor is left in this process");
+      throw new IllegalStateException("This process has run out of file descriptors");
     }
     return fd;
   }

@@ -23,7 +23,7 @@ public final class UpcallGuard {
     try {
       listener.run();
     } catch (Throwable thrown) {
-      log.error("A listener of corosync's events failed", thrown);
+      log.error("A corosync event listener failed", thrown);
       failure = thrown;
     }
   }

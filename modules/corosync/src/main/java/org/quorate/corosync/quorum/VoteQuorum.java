@@ -77,8 +77,8 @@ public final class VoteQuorum implements AutoCloseable {
       throw new InvalidInput(
           "Corosync refuses "
               + votes
-              + " expected votes: use the number of votes of the nodes that are up, and of the"
-              + " quorum device while corosync.conf has one");
+              + " expected votes: use the total votes of the online nodes, plus those of the QDevice"
+              + " if corosync.conf has one");
     }
     result.orThrow(setExpected.name());
   }

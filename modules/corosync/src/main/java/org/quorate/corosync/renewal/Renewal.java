@@ -81,8 +81,7 @@ public final class Renewal {
                   one.node()
                       + " and "
                       + other.node()
-                      + " both have quorum and do not count each other: two clusters run, switch"
-                      + " one of them off"));
+                      + " both have quorum in separate partitions (split-brain): power one partition off"));
         }
       }
     }
@@ -106,11 +105,14 @@ public final class Renewal {
           newest.node()
               + " and "
               + differing.get().node()
-              + " have different ones of the same version, and nobody has quorum");
+              + " have different files with the same version, and no node has quorum");
     }
     if (!listed) {
       return new Verdict.Undecided(
-          version, "this node is not in that of " + newest.node() + ", which has no quorum");
+          version,
+          "this node is not listed in the corosync.conf of "
+              + newest.node()
+              + ", which has no quorum");
     }
     Set<NodeName> present =
         Stream.concat(Stream.of(self), cluster.stream().map(NodeReport::node))
@@ -118,7 +120,7 @@ public final class Renewal {
     return isMajority(newest.conf(), present)
         ? new Verdict.Take(newest.conf(), newest.node())
         : new Verdict.Undecided(
-            version, "only " + names(cluster) + " answered, and nobody has quorum");
+            version, "only " + names(cluster) + " responded, and no node has quorum");
   }
 
   private static boolean isMajority(CorosyncConf conf, Set<NodeName> present) {

@@ -56,9 +56,8 @@ final class ExitLog {
               + version.group(2)
               + ", the cluster's is "
               + version.group(1)
-              + ". quorate-api takes the newer one over as soon as a member answers it on port"
-              + " 8006; or copy /etc/corosync/corosync.conf from a member and run 'systemctl"
-              + " restart corosync'";
+              + ". quorate-api fetches the newer one as soon as it reaches a member on port 8006; or"
+              + " copy /etc/corosync/corosync.conf from a member and run 'systemctl restart corosync'";
     } else if (STARTS.matcher(text).matches()) {
       whyBefore = why;
       why = null;
@@ -66,7 +65,7 @@ final class ExitLog {
     } else if (end.matches()) {
       ended = true;
       if (end.group(1).startsWith("with status") && why == null) {
-        why = "it ended with '" + before + "'; put that right and run 'systemctl restart corosync'";
+        why = "it exited with '" + before + "'; fix that and run 'systemctl restart corosync'";
       }
     }
     before = text;

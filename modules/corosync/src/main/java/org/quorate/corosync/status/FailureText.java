@@ -59,18 +59,20 @@ public final class FailureText {
             + votes.highestExpected()
             + " votes "
             + (votes.totalVotes() == 1 ? "is" : "are")
-            + " here, "
+            + " present, "
             + votes.quorum()
             + (votes.quorum() == 1 ? " is" : " are")
             + " needed";
     String missing =
         status.absent().isEmpty() ? "" : " Missing: " + String.join(", ", status.absent()) + ".";
     if (quorate(status)) {
-      return counted + ": the cluster may act." + missing;
+      return counted + ": the cluster is quorate." + missing;
     }
     return votes.totalVotes() >= votes.quorum() && votes.has(VoteFlag.WAIT_FOR_ALL)
-        ? counted + ", but after a start the cluster waits until all nodes were there." + missing
-        : counted + ": nothing that the nodes share can be changed." + missing;
+        ? counted
+            + ", but after a start the cluster waits until all nodes have joined (wait_for_all)."
+            + missing
+        : counted + ": the cluster configuration is read-only." + missing;
   }
 
   private static String more(ClusterStatus status) {
@@ -80,12 +82,12 @@ public final class FailureText {
       int without = bearable(status, false);
       bears +=
           without < 0
-              ? " It loses quorum if the witness fails."
-              : " Without the witness it would tolerate " + failures(without) + ".";
+              ? " It loses quorum if the QDevice fails."
+              : " Without the QDevice it would tolerate " + failures(without) + ".";
     } else if (status.votes().has(VoteFlag.DEVICE_REGISTERED) && status.votes().deviceVotes() > 0) {
-      bears += " The witness does not vote: see 'pvecm qdevice status'.";
+      bears += " The QDevice does not vote: see 'pvecm qdevice status'.";
     } else if (status.absent().isEmpty() && status.members().size() % 2 == 0) {
-      bears += " With a witness it would tolerate one more: 'pvecm qdevice setup ADDRESS'.";
+      bears += " With a QDevice it would tolerate one more: 'pvecm qdevice setup ADDRESS'.";
     }
     return bears + "\n";
   }

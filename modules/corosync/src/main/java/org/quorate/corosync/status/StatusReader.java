@@ -50,15 +50,14 @@ public final class StatusReader {
 
   private static String cause() {
     if (standsAlone()) {
-      return "it is in no cluster; make one with 'pvecm create NAME' or join one with 'pvecm add"
-          + " HOST'";
+      return "the node is not in a cluster; create one with 'pvecm create NAME' or join one with"
+          + " 'pvecm add HOST'";
     }
     return IsolationReason.ofThisNode()
         .why()
         .or(() -> ExitLog.of(CorosyncLog.end()))
         .orElse(
-            "start it with 'systemctl start corosync'; if it ends again, 'journalctl -u corosync'"
-                + " says why");
+            "start it with 'systemctl start corosync'; if it exits again, see 'journalctl -u corosync'");
   }
 
   /** Without a configuration, or with nothing but the example that Debian's package brings. */
@@ -84,8 +83,8 @@ public final class StatusReader {
               .orElseThrow(
                   () ->
                       new CorosyncUnavailable(
-                          "Corosync counts no votes: set 'provider: corosync_votequorum' in the"
-                              + " section quorum of corosync.conf"));
+                          "Corosync has no quorum provider: set 'provider: corosync_votequorum' in the quorum"
+                              + " section of corosync.conf"));
       return new ClusterStatus(
           cmap.clusterName(),
           cmap.configVersion(),
@@ -175,10 +174,10 @@ public final class StatusReader {
       return first.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException silent) {
       throw new CorosyncUnavailable(
-          "Corosync did not tell its state: look at its log (journalctl -u corosync)");
+          "Corosync did not report its status: check its log (journalctl -u corosync)");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CorosyncUnavailable("Interrupted while asking corosync for its state");
+      throw new CorosyncUnavailable("Interrupted while querying the status of corosync");
     }
   }
 }

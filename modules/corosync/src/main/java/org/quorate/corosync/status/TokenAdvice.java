@@ -71,18 +71,13 @@ public record TokenAdvice(double latencyMs, long runtimeMs, long grownMs) {
         longer()
             .map(
                 token ->
-                    "too short for that: set 'token: "
+                    "too short for this latency: set 'token: "
                         + token
-                        + "' in the section totem of /etc/pve/corosync.conf, and its"
-                        + " config_version one higher")
-            .orElse("long enough for that");
+                        + "' in the totem section of /etc/pve/corosync.conf, and increment its config_version")
+            .orElse("sufficient for this latency");
     return String.format(
         Locale.ROOT,
-        "\n"
-            + "Latency\n"
-            + "-------\n"
-            + "Farthest node:    %.1f ms there and back\n"
-            + "Token timeout:    %d ms, %s\n",
+        "\nLatency\n-------\nFarthest node:    %.1f ms round trip\nToken timeout:    %d ms, %s\n",
         latencyMs,
         runtimeMs,
         advice);

@@ -130,11 +130,11 @@ class CorosyncConfTest {
 
   @Test
   void aBrokenLineIsNamed() {
-    refused("totem {\nversion 2\n}\n", "line 2: 'version 2' is not understood");
-    refused("totem {\n}\n}\n", "line 3: '}' is not understood: no section is open here");
+    refused("totem {\nversion 2\n}\n", "line 2: cannot parse 'version 2'");
+    refused("totem {\n}\n}\n", "line 3: cannot parse '}': no section is open here");
     refused("totem {\n", "line 1: the section 'totem' is never closed");
-    refused("x: y\n", "line 1: 'x: y' is not understood");
-    refused("totem { version: 2 }\n", "line 1: 'totem { version: 2 }' is not understood: nothing");
+    refused("x: y\n", "line 1: cannot parse 'x: y'");
+    refused("totem { version: 2 }\n", "line 1: cannot parse 'totem { version: 2 }': nothing");
     refused("", "no section 'totem'");
     refused("totem {\n#" + "\u00e4".repeat(255) + "\n}\n", "line 2 is longer than 510 bytes");
     refused("totem {\n\u2003token: 5\n}\n", "line 2");
@@ -214,14 +214,15 @@ class CorosyncConfTest {
   @Test
   void aNodeThatCannotJoinIsRefused() {
     CorosyncConf conf = demo();
-    refused(() -> conf.withNode(NODE1, 1, links(2)), "node1 is in the cluster already");
+    refused(() -> conf.withNode(NODE1, 1, links(2)), "node1 is already in the cluster");
     refused(
-        () -> conf.withNode(NODE2, 1, links(1)), "10.70.0.1 of node2 belongs to the node node1");
+        () -> conf.withNode(NODE2, 1, links(1)),
+        "10.70.0.1 of node2 is already used by node node1");
     refused(() -> conf.withNode(NODE2, 1, new TreeMap<>()), "give link0");
     refused(
         () -> conf.withNode(NODE2, 1, new TreeMap<>(Map.of(0, new LinkAddress("10.70.0.2")))),
-        "have the links [0, 1]");
-    refused(() -> conf.withoutNode(NODE2), "There is no node node2");
+        "uses the links [0, 1]");
+    refused(() -> conf.withoutNode(NODE2), "Node node2 is not in the cluster");
     refused(() -> conf.withoutNode(NODE1), "last");
     refused(() -> conf.withTotem("token", "1}\nx {"), "is not a setting");
     refused(() -> NewCluster.of("far too long a name", NODE1, links(1)), "cluster name");

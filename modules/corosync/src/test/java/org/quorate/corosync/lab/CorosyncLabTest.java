@@ -24,7 +24,7 @@ class CorosyncLabTest {
   void everyLibraryWorksAgainAfterCorosyncWasKilled() throws Exception {
     assumeTrue(Files.isExecutable(COROSYNC), "needs the package corosync");
     assertThat(probe(Probe.class))
-        .contains("refused: Corosync is not running on this node: 'pvecm status' says why")
+        .contains("refused: Corosync is not running on this node: see 'pvecm status'")
         .contains("cmap probe 2 1000")
         .contains("CmapNode[nodeId=1, name=alone, named=true, votes=1, links={0=127.0.0.1}]")
         .contains("nodeState=MEMBER, nodeVotes=1, nodeExpected=1")

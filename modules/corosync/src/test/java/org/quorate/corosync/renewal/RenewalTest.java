@@ -73,7 +73,7 @@ class RenewalTest {
         judge(conf(5, 1, 2, 5), quorate(1, conf(7, 1, 5), 1), quorate(2, conf(6, 2, 5), 2));
     assertThat(verdict).isInstanceOf(Verdict.Undecided.class);
     assertThat(((Verdict.Undecided) verdict).why())
-        .startsWith("node1 and node2 both have quorum and do not count each other");
+        .startsWith("node1 and node2 both have quorum in separate partitions");
   }
 
   @Test
@@ -82,7 +82,7 @@ class RenewalTest {
     assertThat(judge(conf(5, 1, 2, 5), alone(1, six))).isEqualTo(new Verdict.Take(six, name(1)));
     assertThat(judge(conf(5, 1, 2, 3, 5), alone(1, conf(6, 1, 2, 3, 5))))
         .as("two of four may meet two others")
-        .isEqualTo(new Verdict.Undecided(6, "only node1 answered, and nobody has quorum"));
+        .isEqualTo(new Verdict.Undecided(6, "only node1 responded, and no node has quorum"));
     assertThat(judge(conf(5, 1, 5), alone(1, conf(6, 1)))).isInstanceOf(Verdict.Undecided.class);
   }
 

@@ -18,7 +18,7 @@ class ExitLogTest {
   @Test
   void anOlderConfigurationIsNamedWithBothVersions() {
     assertThat(ExitLog.of(List.of(START, OTHER_VERSION, NORMALLY)).orElseThrow())
-        .startsWith("its corosync.conf is version 5, the cluster's is 6. quorate-api takes");
+        .startsWith("its corosync.conf is version 5, the cluster's is 6. quorate-api fetches");
     assertThat(ExitLog.of(List.of(START, OTHER_VERSION, NORMALLY, START)))
         .as("the next try has just begun")
         .isPresent();
@@ -33,7 +33,7 @@ class ExitLogTest {
             "Dec 17 21:00:33.771 error   [MAIN  ] Corosync Cluster Engine exiting with status 8 at"
                 + " main.c:1445.");
     assertThat(ExitLog.of(log).orElseThrow())
-        .startsWith("it ended with 'parse error in config: No valid name found';");
+        .startsWith("it exited with 'parse error in config: No valid name found';");
   }
 
   @Test

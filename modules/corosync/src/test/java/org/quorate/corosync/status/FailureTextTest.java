@@ -70,22 +70,22 @@ class FailureTextTest {
 
             Failures
             --------
-            3 of 3 votes are here, 2 are needed: the cluster may act.
+            3 of 3 votes are present, 2 are needed: the cluster is quorate.
             The cluster tolerates 1 more node failure.
             """);
     assertThat(FailureText.of(whole(2, 0)))
-        .contains("tolerates no more node failures. With a witness it would tolerate one more");
+        .contains("tolerates no more node failures. With a QDevice it would tolerate one more");
     assertThat(FailureText.of(whole(2, 1)))
-        .contains("1 more node failure. Without the witness it would tolerate no more node");
+        .contains("1 more node failure. Without the QDevice it would tolerate no more node");
     assertThat(FailureText.of(status(2, 1, 1, Set.of())))
-        .contains("It loses quorum if the witness fails.");
+        .contains("It loses quorum if the QDevice fails.");
   }
 
   /** Corosync keeps a quorum device registered, without votes, after it was removed. */
   @Test
   void aRemovedWitnessIsNotMissed() {
     assertThat(FailureText.of(status(1, 1, 0, Set.of(VoteFlag.DEVICE_REGISTERED))))
-        .contains("the cluster may act")
+        .contains("the cluster is quorate")
         .doesNotContain("does not vote");
   }
 
@@ -93,9 +93,9 @@ class FailureTextTest {
   void withoutQuorumItSaysWhyAndWhoIsMissing() {
     assertThat(FailureText.of(status(3, 1, 0, Set.of())))
         .endsWith(
-            "1 of 3 votes is here, 2 are needed: nothing that the nodes share can be changed."
+            "1 of 3 votes is present, 2 are needed: the cluster configuration is read-only."
                 + " Missing: node2, node3.\n");
     assertThat(FailureText.of(status(3, 2, 0, EnumSet.of(VoteFlag.WAIT_FOR_ALL))))
-        .contains("waits until all nodes were there. Missing: node3.");
+        .contains("waits until all nodes have joined (wait_for_all). Missing: node3.");
   }
 }

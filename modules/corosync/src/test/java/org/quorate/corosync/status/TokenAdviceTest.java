@@ -18,9 +18,9 @@ class TokenAdviceTest {
   @Test
   void twoSitesNeedNothingAndTwoCountriesALongerToken() {
     assertThat(at(2).text())
-        .contains("Farthest node:    2.0 ms", "Token timeout:    1375 ms, long enough");
-    assertThat(at(10).text()).contains("1375 ms, long enough");
+        .contains("Farthest node:    2.0 ms", "Token timeout:    1375 ms, sufficient");
+    assertThat(at(10).text()).contains("1375 ms, sufficient");
     assertThat(at(50).text()).contains("1375 ms, too short", "'token: 1800'");
-    assertThat(new TokenAdvice(50, 1800 + 375, 375).text()).contains("long enough");
+    assertThat(new TokenAdvice(50, 1800 + 375, 375).text()).contains("sufficient");
   }
 }

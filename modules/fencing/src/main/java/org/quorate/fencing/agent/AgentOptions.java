@@ -117,7 +117,12 @@ final class AgentOptions {
     }
     if (!Files.isRegularFile(path) || Files.size(path) > SECRET_FILE_MAX) {
       throw new InvalidInput(
-          secret.fileKey() + " '" + Quoted.of(file) + "': no such small file in " + secrets);
+          secret.fileKey()
+              + " '"
+              + Quoted.of(file)
+              + "': the file does not exist in "
+              + secrets
+              + ", or is too large");
     }
     return FileText.of(ReadLimit.DEFAULT.readBytes(path)).text().lines().findFirst().orElse("");
   }

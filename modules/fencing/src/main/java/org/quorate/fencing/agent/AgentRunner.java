@@ -263,8 +263,7 @@ public final class AgentRunner {
     try {
       if (!asked.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new IOException(
-            "'%s' did not tell what it can do (metadata) within %d ms"
-                .formatted(agent, limit.toMillis()));
+            "'%s' did not return its metadata within %d ms".formatted(agent, limit.toMillis()));
       }
       return output.text();
     } finally {
@@ -276,9 +275,9 @@ public final class AgentRunner {
     Path program = agents.resolve(agent);
     if (!AGENT.matcher(agent).matches() || !Files.isExecutable(program)) {
       throw new InvalidInput(
-          "no fence agent '"
+          "fence agent '"
               + Quoted.of(agent)
-              + "' in "
+              + "' not found in "
               + agents
               + ": install the package fence-agents, or correct ha/fence.cfg");
     }

@@ -92,7 +92,8 @@ public record FenceConfig(
   public static FenceConfig parse(String text, Predicate<NodeName> known) {
     if (text.length() > MAX_CHARS) {
       return new FenceConfig(
-          Map.of(), List.of(new Problem(1, "the file is over " + MAX_CHARS + " characters")));
+          Map.of(),
+          List.of(new Problem(1, "the file is longer than " + MAX_CHARS + " characters")));
     }
     return new FenceFile(text).read().result(known);
   }

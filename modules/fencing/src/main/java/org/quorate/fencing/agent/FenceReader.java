@@ -76,9 +76,9 @@ final class FenceReader {
         case "connect" -> connect(number, name, words);
         default ->
             throw new InvalidInput(
-                "'"
+                "unknown keyword '"
                     + Quoted.of(words.getFirst())
-                    + "' is neither 'device' nor 'connect' nor 'options'");
+                    + "': use 'device', 'connect' or 'options'");
       }
     } catch (InvalidInput bad) {
       problems.add(new FenceConfig.Problem(number, bad.getMessage() + disable(number, name, line)));
@@ -106,7 +106,7 @@ final class FenceReader {
   }
 
   private static String disabledFor(NodeName node) {
-    return "; the switches of '" + node + "' with this priority are disabled";
+    return "; the fence devices of '" + node + "' with this priority are disabled";
   }
 
   static boolean isOptions(String line) {
@@ -152,12 +152,14 @@ final class FenceReader {
 
   private void device(@Nullable Name name, List<String> words) {
     if (name == null || words.size() < 3) {
-      throw new InvalidInput("write 'device NAME AGENT key=\"value\" …'");
+      throw new InvalidInput("expected 'device NAME AGENT key=\"value\" …'");
     }
     String agent = words.get(2);
     if (!AgentRunner.AGENT.matcher(agent).matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(agent) + "' is not a fence agent: use its program's name, fence_ipmilan");
+          "'"
+              + Quoted.of(agent)
+              + "' is not a fence agent: use the program name, for example fence_ipmilan");
     }
     NoProof.named(agent)
         .ifPresent(
@@ -167,23 +169,23 @@ final class FenceReader {
     Device device = new Device(agent, options(words.subList(3, words.size())), name.priority());
     devicePriorities.put(name.text(), name.priority());
     if (devices.put(name.text(), device) != null) {
-      throw new InvalidInput("the device is defined a second time");
+      throw new InvalidInput("the device is already defined");
     }
   }
 
   private void connect(int number, @Nullable Name name, List<String> words) {
     if (name == null) {
-      throw new InvalidInput("write 'connect NAME node=NODE plug=PLUG …'");
+      throw new InvalidInput("expected 'connect NAME node=NODE plug=PLUG …'");
     }
     Map<String, String> options = options(words.subList(2, words.size()));
     String node = options.remove("node");
     if (node == null) {
-      throw new InvalidInput("the connection names no node: write 'connect NAME node=NODE …'");
+      throw new InvalidInput("the connection has no node: use 'connect NAME node=NODE …'");
     }
     Connection connection =
         new Connection(number, name.text(), new NodeName(node), options, name.priority());
     if (connections.stream().anyMatch(other -> samePlug(other, connection))) {
-      throw new InvalidInput("this plug is connected to '" + node + "' a second time");
+      throw new InvalidInput("this plug is already connected to '" + node + "'");
     }
     connections.add(connection);
   }
@@ -252,7 +254,7 @@ final class FenceReader {
       } else if (disabled.add(connection.device())) {
         problems.add(
             new FenceConfig.Problem(
-                connection.line(), "no device '" + connection.device() + "' is defined"));
+                connection.line(), "device '" + connection.device() + "' is not defined"));
       }
     }
     byTarget.values().forEach(this::refuseShared);
@@ -295,7 +297,8 @@ final class FenceReader {
     problems.add(
         new FenceConfig.Problem(
             connection.line(),
-            "there is no node '%s': correct or remove the line; all outlets with this priority are disabled"
+            ("node '%s' does not exist: correct or remove the line; all outlets with this"
+                    + " priority are disabled")
                 .formatted(connection.node())));
   }
 

@@ -56,7 +56,7 @@ final class FenceTokenizer {
    */
   static String quoted(String value) {
     if (value.chars().anyMatch(Character::isISOControl)) {
-      throw new InvalidInput("an option may hold neither line ends nor other control characters");
+      throw new InvalidInput("an option must not contain line breaks or other control characters");
     }
     String escaped = value.replace("\\", "\\\\").replace("\"", "\\\"");
     boolean plain = escaped.equals(value) && !value.isEmpty() && !value.matches(".*\\s.*");

@@ -202,7 +202,7 @@ final class IpmiSession implements AutoCloseable {
     return switch (line) {
       case "Chassis Power is on" -> AgentOutcome.ON;
       case "Chassis Power is off" -> AgentOutcome.OFF;
-      default -> throw new IOException("no state of its power");
+      default -> throw new IOException("no power state in the response");
     };
   }
 
@@ -221,7 +221,7 @@ final class IpmiSession implements AutoCloseable {
     long nanos = Math.min(limit.toNanos(), deadlineNanos - System.nanoTime());
     String line = closed ? null : lines.poll(nanos, TimeUnit.NANOSECONDS);
     if (line == null) {
-      throw new IOException("no answer");
+      throw new IOException("no response");
     }
     return line;
   }

@@ -43,7 +43,7 @@ final class IpmiSessions {
                 open.remove(device);
               });
     } catch (IOException | InvalidInput problem) {
-      LOG.debug("no session with {}: {}", device.name(), problem.getMessage());
+      LOG.debug("cannot open an IPMI session to {}: {}", device.name(), problem.getMessage());
     }
   }
 

@@ -15,11 +15,11 @@ import org.quorate.model.Quoted;
  */
 enum NoProof {
   /** The agent's "off" has to be undone by an "on": the node runs on behind a closed port. */
-  KEEPS_RUNNING("cuts a node from a network or a storage and not from its power"),
+  KEEPS_RUNNING("disconnects a node from a network or storage instead of powering it off"),
   /** One of the two that a proof needs is missing. */
-  CANNOT_TELL("cannot both switch a node off and read back that it is off"),
+  CANNOT_TELL("cannot both power a node off and confirm that it is off"),
   /** Its answer is made up, guessed, or about something else. */
-  DOES_NOT_LOOK("does not look at the node's power");
+  DOES_NOT_LOOK("does not check the node's power state");
 
   private static final Map<String, NoProof> BY_NAME =
       Map.ofEntries(
@@ -74,7 +74,8 @@ enum NoProof {
 
   /** For people, with the remedy. */
   String sentence(String agent) {
-    return "'%s' %s, so its 'off' proves nothing: use an agent that switches power, such as fence_ipmilan"
+    return ("'%s' %s, so its 'off' status cannot be trusted: use a power fence agent, such as"
+            + " fence_ipmilan")
         .formatted(Quoted.of(agent), reason);
   }
 }

@@ -93,7 +93,7 @@ final class PrestartedAgents {
         in.flush();
       }
     } catch (IOException | InvalidInput problem) {
-      LOG.debug("no agent is ready for {}: {}", device.name(), problem.getMessage());
+      LOG.debug("cannot pre-start a fence agent for {}: {}", device.name(), problem.getMessage());
     }
     return ready;
   }

@@ -74,7 +74,8 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
       String name = canonicalName(written.getKey());
       if (!written.getValue().equals(options.get(name))) {
         return Optional.of(
-            "'%s' is given under two names with different values, and the agent may take either: remove one"
+            ("'%s' is set under two option names with different values, and the agent may use"
+                    + " either: remove one")
                 .formatted(name));
       }
     }
@@ -87,7 +88,7 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
               + " 'connect' line for each outlet");
     }
     if (plug != null && plug.isBlank()) {
-      return Optional.of("'plug' is empty: give the outlet's number or name");
+      return Optional.of("'plug' is empty: specify the outlet's number or name");
     }
     if (Flag.parse(options.getOrDefault("missing_as_off", "0")).orElse(true)) {
       return Optional.of("'missing_as_off' reports a wrong outlet as switched off: remove it");

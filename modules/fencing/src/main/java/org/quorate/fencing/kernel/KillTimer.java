@@ -43,7 +43,7 @@ public final class KillTimer {
    */
   public static KillTimer create() throws IOException {
     if (ProcessHandle.current().pid() == 1) {
-      throw new IOException("the first process of a container is not killed by its own timer");
+      throw new IOException("the kill timer has no effect on PID 1 of a container");
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());

@@ -88,7 +88,8 @@ public record Lease(
             && 0 <= pauseMs;
     if (!ordered) {
       throw new IllegalArgumentException(
-          "a lease must be renewed before starts end, guests stop and feeding ends");
+          "the lease renewal interval must be shorter than the deadlines for starting guests,"
+              + " stopping guests and feeding the watchdog");
     }
   }
 

@@ -39,7 +39,8 @@ public record FencePolicy(
         || agentTimeoutMs < 1
         || patienceMs < 1
         || attempts < 1) {
-      throw new IllegalArgumentException("a fence policy needs at least one try and one read-back");
+      throw new IllegalArgumentException(
+          "a fence policy needs at least one attempt and one status check");
     }
     if (backoffMs < 1 || backoffMaxMs < backoffMs) {
       throw new IllegalArgumentException("the back-off must be positive and not exceed its limit");

@@ -189,8 +189,8 @@ final class LedgerStep {
           failed(
               run,
               run.device().storage()
-                  ? "the node may still write"
-                  : "the device says the power is on");
+                  ? "the node may still have write access"
+                  : "the device reports that the power is on");
       case UNKNOWN -> failed(run, answer.detail());
     };
   }
@@ -285,7 +285,7 @@ final class LedgerStep {
       stop(fencing);
     }
     if (!evidence.isEmpty()) {
-      record(Evidence.Kind.RETURNED, "member again; earlier evidence is void");
+      record(Evidence.Kind.RETURNED, "rejoined the cluster; earlier fencing evidence is discarded");
       history = closed(history, evidence);
       evidence = List.of();
     }
@@ -411,7 +411,7 @@ final class LedgerStep {
 
   private DeviceRun silent(DeviceRun run, long id) {
     commands.add(new LedgerCommand.CancelAgent(id));
-    return failed(run, "no answer within " + timeoutMs(run) + " ms");
+    return failed(run, "no response within " + timeoutMs(run) + " ms");
   }
 
   private void stop(Phase.Fencing fencing) {

@@ -74,7 +74,7 @@ public final class CephBlocklist implements StorageFence {
     try {
       return JsonMapper.shared().readTree(answer);
     } catch (JacksonException malformed) {
-      throw new IOException(program + " gave no JSON", malformed);
+      throw new IOException(program + " returned invalid JSON", malformed);
     }
   }
 
@@ -83,7 +83,7 @@ public final class CephBlocklist implements StorageFence {
     Map<String, Set<String>> hosts = addresses(json("ceph", "osd", "metadata", "--format", "json"));
     Set<String> addresses = hosts.getOrDefault(node, Set.of());
     if (addresses.isEmpty()) {
-      throw new IOException("no OSD or monitor tells the address of " + node);
+      throw new IOException("no OSD or monitor reports the address of " + node);
     }
     // A host speaks to Ceph from one address: a few disks tell whether it is one that is known.
     for (String volume : volumes.stream().sorted().limit(SAMPLES).toList()) {
@@ -94,7 +94,10 @@ public final class CephBlocklist implements StorageFence {
       hosts.values().forEach(users::removeAll);
       if (!users.isEmpty()) {
         throw new IOException(
-            volume + " is open from " + String.join(", ", users) + ", which is no node's address");
+            volume
+                + " is opened by a client at "
+                + String.join(", ", users)
+                + ", which is not the address of any node");
       }
     }
     for (String address : addresses) {

@@ -78,8 +78,8 @@ public final class ScsiDisks {
           storage
               + " is on "
               + disk
-              + ", and only SCSI disks can be reserved: take the storage out of 'reservations' in"
-              + " quorate.cfg, and give the nodes a fence device");
+              + ", but only SCSI disks support reservations: remove the storage from 'reservations'"
+              + " in quorate.cfg, and configure fence devices for the nodes");
     }
     List<String> all = new ArrayList<>();
     List<String> running = new ArrayList<>();

@@ -62,7 +62,7 @@ public final class ScsiReservations implements StorageFence {
   private String key(String node) throws IOException {
     Integer id = setup.nodes().get(node);
     if (id == null) {
-      throw new IOException("corosync.conf does not have " + node);
+      throw new IOException(node + " is not listed in corosync.conf");
     }
     return Reservation.key(KEYS | id);
   }
@@ -96,9 +96,9 @@ public final class ScsiReservations implements StorageFence {
       }
       throw failed.exitCode() == ILLEGAL
           ? new IOException(
-              "the server of "
+              "the target of "
                   + disk
-                  + " keeps no reservations through a loss of power: use a fence device",
+                  + " does not keep reservations across a power loss (APTPL): use a fence device",
               failed)
           : failed;
     }
@@ -140,7 +140,7 @@ public final class ScsiReservations implements StorageFence {
       Reservation now = look(disk);
       if (now.foreign()) {
         throw new IOException(
-            "%s is reserved by others (%s): see 'sg_persist --in --read-reservation %s'"
+            "%s is reserved by another initiator (%s): see 'sg_persist --in --read-reservation %s'"
                 .formatted(disk, now.type(), disk));
       }
       boolean known = isRegistered(disk, now, key);
@@ -161,7 +161,8 @@ public final class ScsiReservations implements StorageFence {
   public void refuse(String node, Set<String> storages) throws IOException {
     List<String> all = disks.of(storages);
     if (all.isEmpty()) {
-      throw new IOException("no disk of " + String.join(", ", storages) + " is here");
+      throw new IOException(
+          "no disk of " + String.join(", ", storages) + " is attached to this node");
     }
     String lost = key(node);
     String key = key(setup.self());
@@ -179,7 +180,7 @@ public final class ScsiReservations implements StorageFence {
                   "--param-sark=" + lost,
                   "--prout-type=" + Reservation.TYPE);
       if (!done) {
-        throw new IOException("this node may not write to " + disk + " itself");
+        throw new IOException("this node itself has no write access to " + disk);
       }
     }
     refused.put(node, all);

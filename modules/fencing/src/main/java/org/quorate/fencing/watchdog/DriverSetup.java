@@ -74,9 +74,9 @@ final class DriverSetup {
     String name =
         new String(info, IDENTITY_OFFSET, INFO_BYTES - IDENTITY_OFFSET, StandardCharsets.US_ASCII)
             .replaceAll("[^ -~].*", "");
-    String identity = name.isEmpty() ? "a driver without a name" : name;
+    String identity = name.isEmpty() ? "an unnamed driver" : name;
     if ((options & OPTION_ALARM_ONLY) != 0 || shown.doesNothing(identity)) {
-      throw refused(identity, "only gives an alarm and does not reset the host", ANOTHER);
+      throw refused(identity, "only raises an alarm and does not reset the host", ANOTHER);
     }
     // The driver of BMCs names none of its options, and wants the letter all the same.
     boolean magic = (options & OPTION_MAGIC_CLOSE) != 0 || identity.equals(DriverClass.IPMI);
@@ -149,8 +149,7 @@ final class DriverSetup {
     if (kernel.ioctl(fd, GET_PRETIMEOUT, now) < 0 || integer(now, 0) != 0) {
       throw refused(
           driver.identity(),
-          "raises an alarm before its time is over, at which the kernel may panic, and that cannot"
-              + " be switched off",
+          "has a pretimeout that cannot be disabled and may cause a kernel panic",
           ANOTHER);
     }
   }

@@ -45,7 +45,7 @@ public final class MultiplexerWatchdog implements Watchdog {
       } catch (IOException absent) {
         fresh.close();
         throw new IOException(
-            "the watchdog's multiplexer does not listen on " + socket + ": start it", absent);
+            "the watchdog multiplexer is not listening on " + socket + ": start it", absent);
       }
       fresh.configureBlocking(false); // a full socket must not hold up the loop
       channel = fresh;
@@ -72,10 +72,10 @@ public final class MultiplexerWatchdog implements Watchdog {
   private void write(char letter) throws IOException {
     SocketChannel open = channel;
     if (open == null) {
-      throw new IOException("the watchdog's multiplexer is not connected");
+      throw new IOException("the watchdog multiplexer is not connected");
     }
     if (open.write(ByteBuffer.wrap(new byte[] {(byte) letter})) != 1) {
-      throw new IOException("the watchdog's multiplexer does not read from " + socket);
+      throw new IOException("the watchdog multiplexer does not read from " + socket);
     }
   }
 }

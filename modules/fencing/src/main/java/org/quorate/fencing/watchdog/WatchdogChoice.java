@@ -77,7 +77,7 @@ public record WatchdogChoice(Path sys, Path dev, String module) {
         device,
         unchosen
             ? Optional.of(
-                "softdog is not loaded: %s is used, whose driver nobody chose. Name it as"
+                "softdog is not loaded: using %s, whose driver was not configured explicitly. Set it as"
                         .formatted(legacy)
                     + " WATCHDOG_MODULE in /etc/default/pve-ha-manager")
             : Optional.empty());

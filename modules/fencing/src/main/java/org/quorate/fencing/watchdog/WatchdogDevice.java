@@ -87,7 +87,9 @@ public final class WatchdogDevice implements Watchdog {
     if (fd < 0) {
       if (!Files.exists(device)) {
         throw new IOException(
-            "there is no watchdog " + device + ": load a driver, for example 'modprobe softdog'");
+            "watchdog "
+                + device
+                + " does not exist: load a driver, for example 'modprobe softdog'");
       }
       fd = opened(kernel.open(device.toString()));
     }
@@ -106,7 +108,7 @@ public final class WatchdogDevice implements Watchdog {
   private int opened(int result) throws IOException {
     if (result == -DeviceCalls.EBUSY) {
       throw new IOException(
-          "%s is held by %s: stop that, or use the watchdog behind its multiplexer%s"
+          "%s is in use by %s: stop that program, or use the watchdog through its multiplexer%s"
               .formatted(
                   device, DeviceHolder.of(device, PROC).orElse("another program"), others()));
     }
@@ -118,9 +120,9 @@ public final class WatchdogDevice implements Watchdog {
     List<String> others = shown.others();
     return others.isEmpty()
         ? ""
-        : "; there is also "
+        : "; alternatively, select "
             + String.join(", ", others)
-            + ", which 'watchdog=' in /etc/pve/quorate.cfg can name";
+            + " with 'watchdog=' in /etc/pve/quorate.cfg";
   }
 
   private void setUp() throws IOException {
@@ -171,7 +173,7 @@ public final class WatchdogDevice implements Watchdog {
     if (plainFile || !shown.isActive(identity)) {
       return true;
     }
-    LOG.warn("{} did not stop: it is fed on", driver());
+    LOG.warn("{} did not stop: continuing to feed it", driver());
     fd = checked("open", kernel.open(device.toString()));
     stoppable = false;
     feed();

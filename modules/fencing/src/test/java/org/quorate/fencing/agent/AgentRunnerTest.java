@@ -78,12 +78,11 @@ class AgentRunnerTest {
     agent("fence_test", metadata.formatted("1", "<action name=\"status\"/>"));
     assertThat(run(device(Map.of()), OFF).detail())
         .isEqualTo(
-            "'fence_test' cuts a node from a network or a storage and not from its power, so its"
-                + " 'off' proves nothing: use an agent that switches power, such as"
-                + " fence_ipmilan");
+            "'fence_test' disconnects a node from a network or storage instead of powering it"
+                + " off, so its 'off' status cannot be trusted: use a power fence agent, such as fence_ipmilan");
     agent("fence_other", metadata.formatted("0", ""));
     FenceSwitch other = new FenceSwitch("test", "fence_other", Map.of(), 1);
-    assertThat(run(other, OFF).detail()).contains("cannot both switch a node off and read back");
+    assertThat(run(other, OFF).detail()).contains("cannot both power a node off and confirm");
     assertThat(directory.resolve("fence_test.ran")).doesNotExist();
     assertThat(directory.resolve("fence_other.ran")).doesNotExist();
     agent("fence_good", metadata.formatted("0", "<action name=\"status\"/>"));
@@ -220,7 +219,8 @@ class AgentRunnerTest {
     assertThat(directory.resolve("fence_test.in")).content().contains("password=saved elsewhere\n");
     assertThat(run(device(Map.of("password_file", "../x")), OFF).detail())
         .contains("must be a path relative to");
-    assertThat(run(device(Map.of("password_file", "none")), OFF).detail()).contains("no such");
+    assertThat(run(device(Map.of("password_file", "none")), OFF).detail())
+        .contains("does not exist");
   }
 
   @Test

@@ -85,9 +85,9 @@ class FenceConfigTest {
     assertThat(config.problems())
         .extracting(Object::toString)
         .containsExactly(
-            "line 1: 'fence_ifmib' cuts a node from a network or a storage and not from its power,"
-                + " so its 'off' proves nothing: use an agent that switches power, such as"
-                + " fence_ipmilan; device 'port' is disabled");
+            "line 1: 'fence_ifmib' disconnects a node from a network or storage instead of"
+                + " powering it off, so its 'off' status cannot be trusted: use a power fence agent,"
+                + " such as fence_ipmilan; device 'port' is disabled");
   }
 
   @Test
@@ -121,8 +121,8 @@ class FenceConfigTest {
             .toList();
     assertThat(reasons).hasSize(6);
     assertThat(reasons.get(0)).contains("is not a fence agent");
-    assertThat(reasons.get(1)).contains("neither 'device' nor 'connect'");
-    assertThat(reasons).anyMatch(reason -> reason.contains("no device 'z' is defined"));
+    assertThat(reasons.get(1)).contains("use 'device', 'connect' or 'options'");
+    assertThat(reasons).anyMatch(reason -> reason.contains("device 'z' is not defined"));
   }
 
   @Property(tries = 500)

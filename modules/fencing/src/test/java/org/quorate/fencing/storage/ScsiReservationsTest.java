@@ -111,7 +111,7 @@ class ScsiReservationsTest {
     prepare(first, second);
     second.refuse("node1", SAN);
     assertThatThrownBy(() -> first.refuse("node2", SAN))
-        .hasMessageContaining("this node may not write to");
+        .hasMessageContaining("this node itself has no write access to");
     assertThat(first.refuses("node2")).isFalse();
     assertThat(disk.keys).containsEntry("node2", KEY2);
   }
@@ -132,12 +132,14 @@ class ScsiReservationsTest {
     ScsiReservations first = on("node1");
     disk.exitCode = 5;
     assertThatThrownBy(first::prepare)
-        .hasMessageContaining("keeps no reservations through a loss of power: use a fence device");
+        .hasMessageContaining(
+            "does not keep reservations across a power loss (APTPL): use a fence device");
     disk.exitCode = 0;
     disk.holder = "0x1";
     disk.type = "Exclusive Access";
     assertThatThrownBy(first::prepare)
-        .hasMessageContaining("is reserved by others (exclusive access): see 'sg_persist");
+        .hasMessageContaining(
+            "is reserved by another initiator (exclusive access): see 'sg_persist");
   }
 
   private List<String> volumesOn(String... devices) throws IOException {
@@ -165,7 +167,7 @@ class ScsiReservationsTest {
     assertThat(volumesOn("/dev/dm-7")).containsExactly("/dev/sdb", "/dev/sdd");
     Files.writeString(uuid, "CRYPT-LUKS2-1\n");
     assertThatThrownBy(() -> volumesOn("/dev/dm-7"))
-        .hasMessageContaining("only SCSI disks can be reserved: take the storage out")
+        .hasMessageContaining("only SCSI disks support reservations: remove the storage")
         .hasMessageContaining("a fence device");
   }
 }

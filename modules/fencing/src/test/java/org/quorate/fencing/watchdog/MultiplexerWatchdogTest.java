@@ -38,7 +38,7 @@ class MultiplexerWatchdogTest {
   @Test
   void withoutAMultiplexerNothingIsArmed() {
     MultiplexerWatchdog watchdog = new MultiplexerWatchdog(directory.resolve("none.sock"));
-    assertThatThrownBy(watchdog::open).hasMessageContaining("does not listen");
+    assertThatThrownBy(watchdog::open).hasMessageContaining("is not listening");
     assertThatThrownBy(watchdog::feed).hasMessageContaining("not connected");
   }
 

@@ -144,7 +144,7 @@ class WatchdogDeviceTest {
   void aDriverThatKeepsItsAlarmIsRefused() {
     driver.pretimeout(9).keepsItsPretimeout();
     assertThatThrownBy(played()::open)
-        .hasMessageContaining("raises an alarm before its time is over");
+        .hasMessageContaining("has a pretimeout that cannot be disabled");
     assertThat(driver.story()).endsWith("V close");
   }
 
@@ -231,8 +231,7 @@ class WatchdogDeviceTest {
     driver.named("iamt_wdt").options(DriverSetup.OPTION_ALARM_ONLY);
     assertThatThrownBy(played()::open)
         .hasMessageEndingWith(
-            "there is also /dev/watchdog1 (iTCO_wdt), which 'watchdog=' in /etc/pve/quorate.cfg"
-                + " can name");
+            "alternatively, select /dev/watchdog1 (iTCO_wdt) with 'watchdog=' in /etc/pve/quorate.cfg");
   }
 
   private void shown(String name, String value) throws IOException {

@@ -147,7 +147,7 @@ class ClonesTest {
     for (ThrowingCallable removal : List.<ThrowingCallable>of(() -> destroy(VM), this::unplug)) {
       assertThatThrownBy(removal)
           .isInstanceOf(Refused.class)
-          .hasMessageContaining("is needed by linked clones, of VM 101: destroy them first");
+          .hasMessageContaining("is in use by linked clones (VM 101): destroy them first");
       assertThat(node.guests.config(VM).text()).isEqualTo(template);
     }
     node.guests.imports().rescan(COPY, false, Progress.SILENT);
@@ -197,7 +197,7 @@ class ClonesTest {
     ConfigChange change = ConfigChange.set(Map.of("template", "0"));
     String template = node.guests.config(VM).text();
     assertThatThrownBy(() -> node.guests.changes().set(VM, change, Progress.SILENT))
-        .hasMessageContaining("is needed by linked clones, of VM 101");
+        .hasMessageContaining("is in use by linked clones (VM 101)");
     assertThat(node.guests.config(VM).text()).isEqualTo(template);
     destroy(COPY);
     node.guests.changes().set(VM, change, Progress.SILENT);
@@ -232,10 +232,12 @@ class ClonesTest {
       assertThatThrownBy(() -> copy(SAME))
           .isInstanceOf(InvalidInput.class)
           .hasMessageContaining(
-              "has the backing file '" + behind + "', which is no disk of its storage");
+              "has the backing file '"
+                  + behind
+                  + "', which is not a permitted base image on its storage");
       assertThatThrownBy(
               () -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
-          .hasMessageContaining("which is no disk of its storage");
+          .hasMessageContaining("which is not a permitted base image on its storage");
     }
     assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
   }

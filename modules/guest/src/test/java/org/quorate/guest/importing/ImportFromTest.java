@@ -234,7 +234,7 @@ class ImportFromTest {
     node.create(VM, Map.of());
     Files.createSymbolicLink(imports.resolve("link.raw"), raw);
     assertThatThrownBy(() -> set("scsi0", "store:0,import-from=store:import/link.raw"))
-        .hasMessageContaining("leads out of");
+        .hasMessageContaining("points outside");
     Path ova = imports.resolve("bad.ova");
     run("tar", "-cf", ova, "-C", imports, "link.raw");
     assertThatThrownBy(() -> set("scsi0", "store:0,import-from=store:import/bad.ova/link.raw"))

@@ -110,7 +110,7 @@ class OvfImportTest {
             good.replace("web%20disk.vmdk", "http://localhost/disk.vmdk"),
             "is not beside it",
             good.replace("web%20disk.vmdk", "link.vmdk"),
-            "leads out of",
+            "points outside",
             DESCRIPTOR.replace("SIZE", "12345"),
             "bytes and not 12345",
             good.replace("capacity=\"4\"", "capacity=\"3\""),

@@ -165,6 +165,6 @@ class VolumeChainsTest {
         top.resolveSibling(MEMBER).toString());
 
     assertThatThrownBy(() -> node.guests.driver().destroy(OTHER, false, false, Progress.SILENT))
-        .hasMessageContaining("needed by linked clones, of VM 100");
+        .hasMessageContaining("in use by linked clones (VM 100)");
   }
 }

@@ -191,8 +191,10 @@ class ImageReferencesTest {
     wrong.put(List.of("../101/base-101-disk-0.raw", "qcow2"), "declares the format 'qcow2'");
     wrong.put(List.of("../101/base-101-disk-0.raw", "vmdk"), "declares the format 'vmdk'");
     wrong.put(List.of("../101/vm-101-disk-1.raw", "qcow2"), "declares the format 'qcow2'");
-    wrong.put(List.of(marker.toString(), "raw"), "is no disk of its storage");
-    wrong.put(List.of("json:{\"driver\":\"null-co\"}", "raw"), "is no disk of its storage");
+    wrong.put(List.of(marker.toString(), "raw"), "is not a permitted base image on its storage");
+    wrong.put(
+        List.of("json:{\"driver\":\"null-co\"}", "raw"),
+        "is not a permitted base image on its storage");
     var storages = node.wiring().runtime.storages;
     VolumeId id = VolumeId.parse(DISK);
     for (var one : wrong.entrySet()) {
@@ -238,7 +240,8 @@ class ImageReferencesTest {
     node.guests.snapshots().delete(VM, "one", false, Progress.SILENT);
     assertThat(snapshots.has("one")).isFalse();
     run("qemu-img", "create", "-f", "qcow2", "-o", "data_file=" + dir.resolve("data"), disk, "1M");
-    assertThatThrownBy(() -> snapshots.has("one")).hasMessageContaining("in another file");
+    assertThatThrownBy(() -> snapshots.has("one"))
+        .hasMessageContaining("uses an external data file");
   }
 
   @Test

@@ -155,7 +155,7 @@ class VolumeGuardTest {
     stray("isos/images/100/vm-100-disk-1.raw");
     ConfigChange attach = ConfigChange.set(Map.of("scsi1", "isos:100/vm-100-disk-1.raw"));
     assertThatThrownBy(() -> node.guests.changes().set(VM, attach, Progress.SILENT))
-        .hasMessageContaining("content lacks 'images'");
+        .hasMessageContaining("not configured for content type 'images'");
   }
 
   @ParameterizedTest
@@ -289,7 +289,7 @@ class VolumeGuardTest {
                 node.guests
                     .disks()
                     .resize(VM, "scsi0", "+1M", Optional.empty(), false, Progress.SILENT))
-        .hasMessageContaining("needed by linked clones");
+        .hasMessageContaining("in use by linked clones");
   }
 
   @Test

@@ -172,7 +172,7 @@ final class ManagerRound {
 
   /** How the cluster is disarmed; asked only where it is. */
   Disarm disarmed() {
-    return Objects.requireNonNull(disarm, "disarming works on a cluster that is to be disarmed");
+    return Objects.requireNonNull(disarm, "disarming requires a pending disarm request");
   }
 
   /** Somebody else moved the guest's configuration: the service is where that is. */
@@ -294,7 +294,8 @@ final class ManagerRound {
   }
 
   ServiceRecord record(ServiceId sid) {
-    return Objects.requireNonNull(services.get(sid), "a service under work has a record");
+    return Objects.requireNonNull(
+        services.get(sid), "a service that is being processed must have a record");
   }
 
   /** Exit code of the job for the service's current uid; null = none yet. */

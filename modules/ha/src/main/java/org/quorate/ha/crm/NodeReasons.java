@@ -52,17 +52,17 @@ public record NodeReasons(
               : "is not allowed by rule " + nodeRule(rules, sid);
       case LOWER_PRIORITY ->
           "has a lower priority in rule " + nodeRule(rules, sid) + replica(sid, node);
-      case FAILED -> "could not start it";
+      case FAILED -> "failed to start it";
       case APART ->
-          "has "
+          "runs "
               + names(verdict.partners())
               + ", which rule "
               + partnerRule(rules, sid, verdict.partners())
-              + " keeps apart from it";
+              + " keeps separate from it";
       case TOGETHER_ELSEWHERE ->
-          "is not where "
+          "does not run "
               + names(verdict.partners())
-              + " is, which rule "
+              + ", which rule "
               + partnerRule(rules, sid, verdict.partners())
               + " keeps together with it";
       case NO_MEMORY -> "has " + replicas.memory().shortage(sid, node, services).orElseThrow();
@@ -74,7 +74,7 @@ public record NodeReasons(
                   .of(node)
                   .map(site -> "site '" + site + "'")
                   .orElse("no known site")
-              + ", and there are nodes at its own"
+              + ", and nodes at the guest's own site are preferred"
               + replica(sid, node);
       case ELIGIBLE ->
           "is eligible"
@@ -106,8 +106,8 @@ public record NodeReasons(
     return switch (state) {
       case MAINTENANCE -> "is in maintenance";
       case FENCE -> "is being fenced";
-      case GONE -> "is not in the cluster any more";
-      case UNKNOWN, ONLINE -> "is not online";
+      case GONE -> "is no longer a cluster member";
+      case UNKNOWN, ONLINE -> "is offline";
     };
   }
 

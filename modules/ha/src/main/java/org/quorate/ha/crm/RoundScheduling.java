@@ -79,7 +79,7 @@ final class RoundScheduling {
   }
 
   Usage usage() {
-    return Objects.requireNonNull(usage, "services are placed after their load is known");
+    return Objects.requireNonNull(usage, "the load must be known before services are placed");
   }
 
   /** The service's record changed. */

@@ -43,7 +43,7 @@ final class ArmedLock {
       once.over("watchdog");
       return true;
     } catch (IOException unarmed) {
-      once.warn("watchdog", "this node runs no HA guests: " + unarmed.getMessage());
+      once.warn("watchdog", "this node cannot run HA guests: " + unarmed.getMessage());
       boolean inherited = node.watchdog().armedBy(Holder.LRM);
       if (rules.unarmed(state, inherited, node.monotonicMs().getAsLong())) {
         giveBack();
@@ -56,7 +56,7 @@ final class ArmedLock {
     try {
       release();
     } catch (IOException away) {
-      LOG.debug("{} is left to run out: {}", lock.directory(), away.getMessage());
+      LOG.debug("cannot release {}, it will expire: {}", lock.directory(), away.getMessage());
     }
   }
 
@@ -85,7 +85,7 @@ final class ArmedLock {
   /** A killed daemon's share of the watchdog is not needed when no HA guest runs here. */
   void releaseInheritedWatchdog() throws IOException {
     if (node.watchdog().armedBy(Holder.LRM)) {
-      LOG.info("no guest of the HA manager runs here: the inherited watchdog is closed");
+      LOG.info("no HA guest runs on this node: closing the inherited watchdog");
       releaseWatchdog();
     }
   }

@@ -149,7 +149,7 @@ final class CrmRounds implements Rounds.Round {
       }
       return node.period(settings.period());
     } catch (IOException failed) {
-      once.warn("round", "the round ended early, it is repeated: " + failed.getMessage());
+      once.warn("round", "the round was aborted and will be retried: " + failed.getMessage());
       if (locks.failed(memory.state(), node.monotonicMs().getAsLong())) {
         node.locks().release(LockName.MANAGER, node.id());
       }
@@ -285,7 +285,7 @@ final class CrmRounds implements Rounds.Round {
     long ageMs = node.monotonicMs().getAsLong() - began.orElse(0);
     if (began.isEmpty()
         || !LeaseRules.isYoung(node.watchdog().terms().map(WatchdogSettings::lease), ageMs)) {
-      throw new IOException("the manager's lock was refreshed too long ago");
+      throw new IOException("the manager lock was not renewed in time");
     }
   }
 
@@ -372,7 +372,8 @@ final class CrmRounds implements Rounds.Round {
       node.cluster()
           .log(
               event.fields().get("subject")
-                  + " is a member, but its HA manager does not keep its lock: its HA guests are recovered on other nodes. See 'pvecm status' and 'journalctl -u quorate-ha' there");
+                  + " is a cluster member, but its HA manager does not renew its lock: its HA guests are"
+                  + " recovered on other nodes. Check 'pvecm status' and 'journalctl -u quorate-ha' on that node");
     }
     if (event.event().equals("fence_acknowledged")
         && event.fields().get("subject") instanceof NodeName subject

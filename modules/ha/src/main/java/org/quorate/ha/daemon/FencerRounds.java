@@ -163,7 +163,9 @@ final class FencerRounds implements Rounds.Round {
         node.fencer().prepareStorages();
         once.over("storages");
       } catch (IOException | InvalidInput problem) {
-        once.warn("storages", "not all storages could refuse a node: " + problem.getMessage());
+        once.warn(
+            "storages",
+            "storage fencing is not available on all storages: " + problem.getMessage());
       }
     }
     return Duration.ofSeconds(10);
@@ -292,7 +294,7 @@ final class FencerRounds implements Rounds.Round {
           .filter(owner -> owner.nodeid() == other.nodeid())
           .map(LockStore.Owner::digest);
     } catch (IOException unknown) {
-      once.warn(lock.directory(), "the holder of a lock is unknown: " + unknown.getMessage());
+      once.warn(lock.directory(), "cannot determine the holder of a lock: " + unknown.getMessage());
       return Optional.of(Loss.UNKNOWN_DIGEST);
     }
   }

@@ -100,8 +100,8 @@ public final class HaDaemon {
       killer = Optional.of(KillTimer.create());
     } catch (IOException without) {
       LOG.warn(
-          "the kernel does not end this daemon in time, so other nodes wait longer for this one:"
-              + " {}",
+          "cannot set up the kernel kill timer for this daemon, so failover from this node"
+              + " takes longer: {}",
           without.getMessage());
     }
     DeviceCalls calls = devices;
@@ -146,7 +146,7 @@ public final class HaDaemon {
       LOG.info(
           "{} {}",
           info.node(),
-          info.clustered() ? "takes part in the HA manager" : "is in no cluster: idle");
+          info.clustered() ? "joined the HA cluster" : "is not in a cluster: HA is idle");
       new CountDownLatch(1).await();
     }
   }
@@ -219,14 +219,14 @@ public final class HaDaemon {
     }
     ShutdownRequest request =
         new ShutdownRequest(ShutdownKind.ask(LIST_JOBS), node.shutdownPolicy());
-    LOG.info("asked to end: {}", request);
+    LOG.info("shutdown requested: {}", request);
     try {
       boolean closed =
           request.kind() == ShutdownRequest.Kind.RESTART_DAEMON
               ? node.shutDown(request)
               : node.shutDownNode(request, new Systemd());
       if (!closed) {
-        LOG.warn("the HA managers did not end in order; the watchdog stays armed");
+        LOG.warn("the HA managers did not stop cleanly; the watchdog stays armed");
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

@@ -85,11 +85,11 @@ final class HaltedRounds implements Rounds.Round {
       return;
     }
     String reason = "it has halted (" + state + ")";
-    LOG.warn("{} is restarted: {}", sid, reason);
+    LOG.warn("restarting {}: {}", sid, reason);
     cluster.remember(
         HaEvent.of("health_order", "service", sid, "order", "restart", "reason", reason),
         Instant.now().getEpochSecond());
-    cluster.log(sid + " on " + self + " is restarted: " + reason);
+    cluster.log("restarting " + sid + " on " + self + ": " + reason);
     remedies.give(RemedyQueue.Watch.HALTED, sid, Remedy.RESTART);
     wakeLrm.run();
   }

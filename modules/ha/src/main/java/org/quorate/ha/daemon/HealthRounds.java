@@ -131,7 +131,7 @@ final class HealthRounds implements Rounds.Round {
       probes.problems().forEach(problem -> once.warn(problem));
     } catch (IOException | InvalidInput unreadable) {
       reread = true;
-      once.warn("probes", ProbesFile.PATH + " cannot be read: " + unreadable.getMessage());
+      once.warn("probes", "cannot read " + ProbesFile.PATH + ": " + unreadable.getMessage());
     }
   }
 
@@ -177,7 +177,7 @@ final class HealthRounds implements Rounds.Round {
         remedies.give(RemedyQueue.Watch.HEALTH, sid, remedy);
         report(
             HaEvent.of("health_order", "service", sid, "order", remedy.text(), "reason", reason),
-            "%s on %s is unhealthy, %s ordered: %s"
+            "%s on %s is unhealthy, %s requested: %s"
                 .formatted(sid, node.self(), remedy.text(), reason));
         wakeLrm.run();
       }

@@ -29,7 +29,8 @@ record HeldStateRecovery(Node node, Duration period) implements Rounds.Round {
                   () -> {
                     if (lostHolders().contains(holder)) { // it may have returned meanwhile
                       HeldStates.giveBackAll(node.files(), holder);
-                      LOG.info("restored the requested states of lost node {}'s guests", holder);
+                      LOG.info(
+                          "restored the requested states of the guests of failed node {}", holder);
                     }
                     return holder;
                   });

@@ -176,7 +176,7 @@ final class LrmRounds implements Rounds.Round {
       boolean known = node.watchdog().terms().isPresent();
       return unknown && known ? AT_ONCE : node.period(settings.period());
     } catch (IOException failed) {
-      once.warn("round", "the round ended early, it is repeated: " + failed.getMessage());
+      once.warn("round", "the round was aborted and will be retried: " + failed.getMessage());
       return REPEAT;
     }
   }
@@ -188,7 +188,7 @@ final class LrmRounds implements Rounds.Round {
       try {
         told = node.files().lrmStatus(node.self()).map(LrmStatus::results).orElse(Map.of());
       } catch (InvalidInput broken) {
-        once.warn("results", "earlier results cannot be read: " + broken.getMessage());
+        once.warn("results", "cannot read earlier results: " + broken.getMessage());
       }
       memory = memory.takingOver(jobs.takeOver(), told);
       tookOver = true;
@@ -339,7 +339,7 @@ final class LrmRounds implements Rounds.Round {
       case Question.TakeCommandLines ignored ->
           throw new IllegalStateException("the LRM takes no commands");
       case Question.DoJob ignored ->
-          throw new IllegalStateException("jobs run beside the rounds here");
+          throw new IllegalStateException("jobs run asynchronously in the daemon");
     };
   }
 
@@ -407,7 +407,7 @@ final class LrmRounds implements Rounds.Round {
       once.over("lrm_status");
       written();
     } catch (IOException failed) {
-      once.warn("lrm_status", "lrm_status cannot be written: " + failed.getMessage());
+      once.warn("lrm_status", "cannot write lrm_status: " + failed.getMessage());
     }
   }
 

@@ -137,7 +137,7 @@ final class NodeShutdown {
       boolean stalled = progress.stalledMs(jobs, nowMs()) > settings.shutdownMax().toMillis();
       if (request.noTakeover()) {
         if (stalled) {
-          LOG.warn("the HA managers of this node do not end: going on without them");
+          LOG.warn("the HA managers of this node did not stop: continuing without them");
           return;
         }
         jobs.stream()
@@ -146,7 +146,8 @@ final class NodeShutdown {
       } else {
         Optional<String> why = whyNoTakeover(stalled);
         if (why.isPresent()) {
-          LOG.info("the HA guests of this node are shut down, not handed over: {}", why.get());
+          LOG.info(
+              "shutting down the HA guests of this node instead of migrating them: {}", why.get());
           request = request.withoutTakeover();
           progress = new JobProgress(nowMs());
         }
@@ -176,13 +177,13 @@ final class NodeShutdown {
       quorateMs = nowMs();
     }
     if (view.isPresent() && !view.get().othersTakeOver()) {
-      return Optional.of("the nodes that stay up will have no quorum");
+      return Optional.of("the remaining nodes will have no quorum");
     }
     if (nowMs() - quorateMs >= QUORUM_LOST_MS || hasLostItsGuests()) {
       return Optional.of("this node has lost its quorum or its lock");
     }
     return stalled
-        ? Optional.of("no node has taken one for " + settings.shutdownMax().toSeconds() + " s")
+        ? Optional.of("no guest has been migrated for " + settings.shutdownMax().toSeconds() + " s")
         : Optional.empty();
   }
 
@@ -207,9 +208,9 @@ final class NodeShutdown {
   }
 
   private void shutDown(ServiceId sid) {
-    LOG.info("{} still runs: shutting it down", sid);
+    LOG.info("{} is still running: shutting it down", sid);
     if (!guests.stop(sid, null)) {
-      LOG.error("{} could not be stopped: see its task log", sid);
+      LOG.error("cannot stop {}: see its task log", sid);
     }
   }
 
@@ -231,7 +232,7 @@ final class NodeShutdown {
     try {
       return guests.running(services);
     } catch (IOException unknown) {
-      LOG.warn("cannot tell which HA guests still run: {}", unknown.getMessage());
+      LOG.warn("cannot determine which HA guests are still running: {}", unknown.getMessage());
       return Set.of();
     }
   }
@@ -276,7 +277,7 @@ final class NodeShutdown {
         return;
       }
       if (!needy.isEmpty() && !needy.equals(logged)) {
-        LOG.info("this node stays in the cluster for the guests of {}", needy);
+        LOG.info("this node stays in the cluster until the guests of {} have stopped", needy);
         logged = needy;
       }
       pause();

@@ -60,7 +60,7 @@ final class OwnLease {
       now = profiles.look(info.get());
       once.over("profile");
     } catch (IOException away) {
-      once.warn("profile", "the profile stays as it is: " + away.getMessage());
+      once.warn("profile", "keeping the current profile: " + away.getMessage());
       return;
     }
     leasesCount = now.leasesCount();

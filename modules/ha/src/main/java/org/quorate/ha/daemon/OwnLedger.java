@@ -98,7 +98,8 @@ final class OwnLedger {
     Set<String> asked = refusals(file);
     if (!asked.isEmpty() && storages.refusesThisHost(asked)) {
       if (!endGuests.getAsBoolean()) {
-        throw new IOException("guests that were recovered elsewhere still end here");
+        throw new IOException(
+            "guests that were recovered on other nodes are still being stopped here");
       }
       storages.readmitThisHost(asked);
     }
@@ -109,7 +110,7 @@ final class OwnLedger {
             Evidence.Kind.RETURNED,
             new Timestamp(0, now),
             self,
-            "this node is back and has quorum");
+            "this node has rejoined and has quorum");
     LedgerFile after = file.closed(List.of(back));
     if (!after.equals(file)) {
       files.write(after);

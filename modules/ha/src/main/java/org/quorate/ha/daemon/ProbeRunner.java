@@ -52,7 +52,7 @@ final class ProbeRunner {
   }
 
   void begin(HealthCheck check) {
-    Thread.ofVirtual().name("look " + check.service()).start(() -> run(check));
+    Thread.ofVirtual().name("probe " + check.service()).start(() -> run(check));
   }
 
   private void run(HealthCheck check) {
@@ -83,7 +83,7 @@ final class ProbeRunner {
       if (look.answers(check.service(), check.probe(), limit)) {
         return Answer.ANSWERED;
       }
-      failed(check, "its answer is not the right one");
+      failed(check, "unexpected response");
       return Answer.SILENT;
     } catch (LocalApi.Refused no) {
       if (no.isForNow()) {
@@ -92,13 +92,13 @@ final class ProbeRunner {
       }
       return silent(check, no);
     } catch (UnknownHostException nameless) {
-      LOG.warn("{}: {} has no address", check.service(), check.probe().shown());
-      failed(check, "its host has no address");
+      LOG.warn("{}: cannot resolve {}", check.service(), check.probe().shown());
+      failed(check, "cannot resolve its host name");
       return Answer.UNKNOWN;
     } catch (IOException broken) {
       return switch (check.probe()) {
         case Probe.Agent ignored -> {
-          failed(check, "quorate-api could not ask: " + broken.getMessage());
+          failed(check, "quorate-api cannot run the probe: " + broken.getMessage());
           yield Answer.UNKNOWN;
         }
         case Probe.Tcp ignored -> silent(check, broken);
@@ -113,7 +113,8 @@ final class ProbeRunner {
       failed(check, "the guest is paused");
       return Answer.UNKNOWN;
     }
-    LOG.info("{}: {} did not answer: {}", check.service(), check.probe().shown(), why.getMessage());
+    LOG.info(
+        "{}: {} did not respond: {}", check.service(), check.probe().shown(), why.getMessage());
     failed(check, String.valueOf(why.getMessage()));
     return Answer.SILENT;
   }

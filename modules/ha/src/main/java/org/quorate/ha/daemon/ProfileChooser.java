@@ -136,7 +136,8 @@ final class ProfileChooser {
         ? choice
         : new ProfileChoice(
             choice.profile(),
-            choice.reason() + "; the lease is longer for a guest with much memory in small pages",
+            choice.reason()
+                + "; the lease is extended for a guest with a large memory that does not use huge pages",
             lease,
             OptionalLong.of(lease.victimEndMs()),
             true);
@@ -146,7 +147,7 @@ final class ProfileChooser {
   private Optional<String> foreignManager(ClusterInfo info) throws IOException {
     for (ClusterNode node : info.nodes()) {
       if (node.member() && !node.name().equals(self) && isForeign(node.name())) {
-        return Optional.of(node.name() + " runs a foreign LRM");
+        return Optional.of(node.name() + " runs an LRM other than Quorate's");
       }
     }
     return Optional.empty();
@@ -175,9 +176,9 @@ final class ProfileChooser {
               : "",
           choice.lease().feedMs() / 1_000.0,
           choice.promiseMs().isPresent()
-              ? ", and the others wait for "
+              ? ", and other nodes wait "
                   + choice.promiseMs().getAsLong() / 1_000.0
-                  + " s and what clocks may differ"
+                  + " s plus an allowance for clock drift"
               : "");
     }
   }

@@ -30,7 +30,7 @@ final class Reader {
       return value;
     } catch (IOException silent) {
       fresh = false;
-      once.warn(what, what + " cannot be read: " + silent.getMessage());
+      once.warn(what, "cannot read " + what + ": " + silent.getMessage());
     } catch (InvalidInput broken) {
       once.warn(what, what + ": " + broken.getMessage());
     } catch (Exception bug) {

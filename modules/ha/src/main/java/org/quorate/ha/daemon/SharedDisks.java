@@ -23,7 +23,7 @@ record SharedDisks(NodeName node, HaFiles files, Cluster cluster)
   public Map<String, Integer> nodes() throws IOException {
     return cluster
         .info()
-        .orElseThrow(() -> new IOException("the cluster file system does not answer"))
+        .orElseThrow(() -> new IOException("the cluster file system does not respond"))
         .nodes()
         .stream()
         .collect(Collectors.toMap(one -> one.name().value(), ClusterNode::nodeid));

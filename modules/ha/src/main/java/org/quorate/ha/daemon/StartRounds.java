@@ -73,11 +73,14 @@ final class StartRounds implements Rounds.Round {
         LOG.info(
             "{}: {}",
             sid,
-            obstacle.map(why -> "cannot start here: " + why).orElse("can start here again"));
+            obstacle
+                .map(why -> "cannot start on this node: " + why)
+                .orElse("can start on this node again"));
       }
       return obstacle.isPresent();
     } catch (IOException unknown) {
-      LOG.debug("{}: not known whether it can start here: {}", sid, unknown.getMessage());
+      LOG.debug(
+          "{}: cannot determine whether it can start on this node: {}", sid, unknown.getMessage());
       watch.unknown(sid);
       return false;
     }
@@ -118,7 +121,7 @@ final class StartRounds implements Rounds.Round {
   }
 
   private void log(ServiceId sid, String obstacle) {
-    String why = "cannot start on " + node.self() + " and waits: " + obstacle;
+    String why = "is waiting because it cannot start on " + node.self() + ": " + obstacle;
     node.cluster()
         .remember(
             HaEvent.of(DecisionText.GUEST_FAILED, "service", sid, "why", why),

@@ -89,7 +89,7 @@ final class StorageRounds implements Rounds.Round {
       once.over("look");
     } catch (IOException | InvalidInput unknown) {
       // Whoever does not know what is away does nothing about it.
-      once.warn("look", "it is not known which storages are away: " + unknown.getMessage());
+      once.warn("look", "cannot determine which storages are unreachable: " + unknown.getMessage());
     }
     StorageWatch.Stepped stepped =
         StorageWatch.step(
@@ -134,7 +134,7 @@ final class StorageRounds implements Rounds.Round {
         remedies.give(RemedyQueue.Watch.STORAGES, sid, Remedy.RELOCATE);
         report(
             HaEvent.of("health_order", "service", sid, "order", "relocate", "reason", reason),
-            "%s is relocated from %s: %s".formatted(sid, node.self(), reason));
+            "relocating %s from %s: %s".formatted(sid, node.self(), reason));
         wakeLrm.run();
       }
       case StorageWatch.Command.Withdraw(ServiceId sid) ->

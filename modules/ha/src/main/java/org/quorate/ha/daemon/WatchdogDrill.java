@@ -100,7 +100,7 @@ final class WatchdogDrill implements Rounds.Round {
       return Optional.of(self + " is not in a quorate cluster. See 'pvecm status'");
     }
     if (driver.get().equals(ProfileSettings.WATCHDOG_NONE)) {
-      return Optional.of("/etc/pve/quorate.cfg says watchdog=none");
+      return Optional.of("watchdog=none is set in /etc/pve/quorate.cfg");
     }
     if (processes.anyGuest()
         || guests.anyStartUnderWay()
@@ -121,7 +121,7 @@ final class WatchdogDrill implements Rounds.Round {
       node.cluster().log("watchdog drill: node " + node.self() + " is about to be reset");
       daemon.sync();
       if (processes.anyGuest()) {
-        throw new IOException("a guest was started on node '" + node.self() + "' meanwhile");
+        throw new IOException("a guest was started on node '" + node.self() + "' in the meantime");
       }
       armed = node.watchdog().beginDrill();
     } catch (IOException failed) {

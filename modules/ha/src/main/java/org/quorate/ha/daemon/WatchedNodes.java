@@ -103,7 +103,7 @@ final class WatchedNodes implements Rounds.Round {
       once.over("locks");
     } catch (IOException | InvalidInput unknown) {
       attendance = null;
-      once.warn("locks", "the other nodes' locks are not watched: " + unknown.getMessage());
+      once.warn("locks", "cannot monitor the locks of the other nodes: " + unknown.getMessage());
     }
     return PERIOD;
   }
@@ -166,7 +166,7 @@ final class WatchedNodes implements Rounds.Round {
         && view() == view
         && node.locks().breakUnchanged(lapsed.lock(), lapsed.held().digest())) {
       LOG.warn(
-          "{} is a member and let its lease run out: lock {} is broken",
+          "{} is a cluster member, but its lease has expired: breaking lock {}",
           holder,
           lapsed.lock().directory());
     }

@@ -35,24 +35,24 @@ public final class DecisionText {
 
   private static @Nullable String sentence(String event, Map<String, Object> f) {
     return switch (event) {
-      case "service_added" -> "taken under HA management on " + f.get("at");
+      case "service_added" -> "added to HA on " + f.get("at");
       case "service_location_updated" -> "found on " + f.get("to") + " instead of " + f.get("from");
       case "placement" ->
-          "ordered to "
+          "requested to "
               + f.get("action")
               + " to "
               + f.get("to")
               + (Objects.equals(f.get("origin"), "command")
-                  ? ", as somebody commanded"
-                  : ", as that node is better placed or somebody commanded it");
+                  ? ", by a manual command"
+                  : ", by the scheduler or by a manual command");
       case "start_rebalance" ->
           Objects.equals(f.get("moved"), true)
-              ? "started on " + f.getOrDefault("to", "no node") + " for its score"
+              ? "started on " + f.getOrDefault("to", "no node") + ", which had the best score"
               : null;
       case "auto_rebalance" ->
-          "moved to "
+          "migrated to "
               + f.get("to")
-              + " to balance the load ("
+              + " to balance the load (imbalance "
               + f.get("imbalance_before")
               + " before, "
               + f.get("imbalance_after")
@@ -61,27 +61,27 @@ public final class DecisionText {
       case "replica_chosen" -> "failed over to its replica on " + f.get("at") + ", " + f.get("age");
       case NodeReasons.REPLICA_PASSED_OVER ->
           shortened(
-              "the newer replica on %1$s was passed over: %1$s %2$s"
+              "the newer replica on %1$s was skipped: %1$s %2$s"
                   .formatted(f.get("at"), f.get("why")));
       case "maintenance_return" ->
           "returned to " + f.getOrDefault("to", "its node") + " after its maintenance";
       case "motion_follower" -> "followed " + f.get("leader") + " to " + f.get("to");
       case "relocation_succeeded" ->
           "started on " + f.get("at") + " after failing on " + f.get("failed");
-      case "health_order" -> "ordered to " + f.get("order") + ": " + f.get("reason");
+      case "health_order" -> "requested to " + f.get("order") + ": " + f.get("reason");
       case "health_brake" -> String.valueOf(f.get("text"));
       case "start_waits" ->
-          "waited with its start for "
+          "start delayed until "
               + (f.get("for") instanceof Collection<?> services
                   ? services.stream().map(String::valueOf).collect(Collectors.joining(", "))
                   : f.get("for"))
-              + " to be ready (start order "
+              + " was ready (start order "
               + f.get("rule")
               + ")";
-      case "stop_requested" -> "stopped as somebody commanded";
+      case "stop_requested" -> "stopped by a manual command";
       case "service_state" ->
           NOTABLE.contains(String.valueOf(f.get("to")))
-              ? "went from " + words(f.get("from")) + " to " + words(f.get("to"))
+              ? "changed state from " + words(f.get("from")) + " to " + words(f.get("to"))
               : null;
       case GUEST_FAILED -> shortened(String.valueOf(f.get("why")).strip());
       case "action_end" -> Objects.equals(f.get("ok"), false) ? f.get("action") + " failed" : null;

@@ -50,9 +50,9 @@ public record Downtime(String state, String why) {
       return Optional.of(
           new Downtime(
               "freeze",
-              "does not run: it waits for the HA manager of "
+              "is not running: it waits for the HA manager of "
                   + node
-                  + ", which does not respond; see 'journalctl -u quorate-ha' there"));
+                  + ", which does not respond; see 'journalctl -u quorate-ha' on that node"));
     }
     if (record.state() != ServiceState.STARTED) {
       return Optional.empty();
@@ -85,11 +85,12 @@ public record Downtime(String state, String why) {
       return Optional.of(
           new Downtime(
               "waiting",
-              "does not run: the HA manager of %s %s; see 'pvecm status' and 'journalctl -u quorate-ha' there"
+              ("is not running: the HA manager of %s %s; see 'pvecm status' and 'journalctl -u"
+                      + " quorate-ha' on that node")
                   .formatted(node, what)));
     }
     return record.running()
-        ? Optional.of(new Downtime("starting", "does not run: it stopped, and is started again"))
+        ? Optional.of(new Downtime("starting", "is not running: it stopped and is being restarted"))
         : Optional.empty();
   }
 }

@@ -90,22 +90,21 @@ public final class Explainer {
     ServiceConfig config = situation.services().get(sid);
     ServiceRecord record = situation.status().services().get(sid);
     if (!facts.masterIsActive()) {
-      waitsFor.add(
-          "no HA master is active: nothing is decided until one is; see 'ha-manager status'");
+      waitsFor.add("no HA master is active, so HA takes no action; see 'ha-manager status'");
     }
     Disarm disarm = situation.status().disarm();
     if (disarm != null) {
       waitsFor.add(
           "HA is disarmed in mode "
               + disarm.mode().text()
-              + ": 'ha-manager crm-command arm-ha' ends that");
+              + ": arm it with 'ha-manager crm-command arm-ha'");
     }
     List<NodeText.Line> nodes = List.of();
     if (record == null || config == null) {
       unmanaged(config, record);
     } else if (situation.status().leavesAlone()) {
-      because.add("it is left to its administrator, who starts, stops and moves it with 'qm'");
-      next.add("when HA is armed again, it is looked after where it is then");
+      because.add("HA ignores it: start, stop and migrate it manually with 'qm'");
+      next.add("when HA is armed again, it is managed on the node that it is on at that time");
       return explained(config.home(), "ignore", List.of());
     } else {
       Ranking ranking = NodeText.ranking(situation, sid, record);
@@ -124,7 +123,7 @@ public final class Explainer {
     return explained(
         record != null ? record.node() : config != null ? config.home() : null,
         record == null
-            ? "not taken up"
+            ? "not managed"
             : facts.downtime().map(Downtime::state).orElse(record.state().text()),
         nodes);
   }
@@ -153,18 +152,18 @@ public final class Explainer {
     if (config == null) {
       because.add(
           facts.managed()
-              ? "there is no guest for it: create it, or 'ha-manager remove " + sid + "'"
+              ? "its guest does not exist: create the guest, or run 'ha-manager remove " + sid + "'"
               : situation.guests().containsKey(sid)
-                  ? "it is not under HA management: 'ha-manager add " + sid + "' takes it up"
+                  ? "it is not managed by HA: add it with 'ha-manager add " + sid + "'"
                   : "there is no such guest in this cluster");
       if (record != null) {
-        next.add("the HA manager forgets it " + NEXT_ROUND);
+        next.add("the HA manager removes it " + NEXT_ROUND);
       }
     } else if (config.requested() == RequestedState.IGNORED) {
-      because.add("its requested state is ignored: the HA manager does not look after it");
+      because.add("its requested state is ignored: the HA manager does not manage it");
     } else {
-      because.add("it was added lately and lies on " + config.home());
-      next.add("the HA manager takes it up " + NEXT_ROUND);
+      because.add("it was added recently and is on " + config.home());
+      next.add("the HA manager starts managing it " + NEXT_ROUND);
     }
   }
 
@@ -172,18 +171,18 @@ public final class Explainer {
     NodeName node = record.node();
     switch (record.state()) {
       case REQUEST_START -> {
-        because.add("it is to be started");
+        because.add("a start is requested");
         next.add(startsOn(record, ranking) + " " + NEXT_ROUND);
       }
       case STARTED -> started(config, record, ranking);
       case MIGRATE, RELOCATE, REQUEST_START_BALANCE -> {
-        because.add("it is on its way from " + node + " to " + record.target());
-        waitsFor.add("the move, which the LRM of " + node + " carries out");
-        next.add("it is started on " + record.target() + " when it has arrived");
+        because.add("it is being migrated from " + node + " to " + record.target());
+        waitsFor.add("the LRM of " + node + " to complete the migration");
+        next.add("it is started on " + record.target() + " after the migration");
         lost(node);
       }
       case REQUEST_STOP -> {
-        because.add("it is to be stopped");
+        because.add("a stop is requested");
         waitsFor.add("its shutdown on " + node + ", which is forced after " + seconds(record));
         next.add(
             config.requested() == RequestedState.STARTED
@@ -194,13 +193,14 @@ public final class Explainer {
       case STOPPED -> {
         because.add("its requested state is " + config.requested().text());
         if (config.requested() == RequestedState.STARTED) {
-          next.add("its start is ordered " + NEXT_ROUND);
+          next.add("its start is requested " + NEXT_ROUND);
         } else {
           next.add("nothing until 'ha-manager set " + sid + " --state started'");
         }
       }
       case FENCE -> {
-        because.add("its node " + node + " is lost, so nobody may start it elsewhere yet");
+        because.add(
+            "its node " + node + " has failed and must be fenced before the guest can fail over");
         fenced(node);
       }
       case RECOVERY -> {
@@ -213,28 +213,28 @@ public final class Explainer {
         because.add(
             situation.online().contains(node)
                     && situation.placement().replicas().guest(sid).isPresent()
-                ? "its node " + node + " was lost and is back"
+                ? "its node " + node + " failed and has rejoined"
                 : cannotFailOver
                     ? "its node " + node + " is off, and no other node can start it from a replica"
-                    : "its node " + node + " is off, and it is free to be started elsewhere");
+                    : "its node " + node + " is fenced, so it can fail over");
         recovery(ranking);
       }
       case FREEZE -> {
-        because.add("it is frozen: HA does not start, stop or move it");
+        because.add("it is frozen: HA does not start, stop or migrate it");
         waitsFor.add(
             situation.online().contains(node)
                 ? "the LRM of " + node + " to be active again"
                 : node + " to return: a frozen guest does not fail over");
-        next.add("it is looked after again when that LRM reports itself");
+        next.add("it is managed again when that LRM reports its status");
       }
       case ERROR -> {
         because.add(
             record.failedNodes().isEmpty()
-                ? "an operation on it failed in a way that asks for a person"
+                ? "an operation on it failed and needs manual intervention"
                 : "it could not be started on " + names(record.failedNodes()));
-        waitsFor.add("a person");
+        waitsFor.add("manual intervention");
         next.add(
-            "repair the cause, then 'ha-manager set "
+            "fix the cause, then run 'ha-manager set "
                 + sid
                 + " --state disabled', then '--state started'");
       }
@@ -267,7 +267,7 @@ public final class Explainer {
       waitsFor.add(
           "the operation that has it locked ("
               + facts.lock()
-              + "); if nothing works on it any more: 'qm unlock "
+              + "); if no task is running for it, run 'qm unlock "
               + sid.name()
               + "'");
     }
@@ -290,7 +290,7 @@ public final class Explainer {
       return;
     }
     if (facts.lostForSeconds().containsKey(node) || !situation.online().contains(node)) {
-      because.add("its node " + node + " is not there");
+      because.add("its node " + node + " is offline");
       lost(node);
       return;
     }
@@ -301,21 +301,20 @@ public final class Explainer {
     pin().ifPresent(pin -> because.add("it cannot fail over: " + pin));
     if (!record.failedNodes().isEmpty()) {
       because.add(
-          "starting it failed on "
+          "it failed to start on "
               + names(record.failedNodes())
               + " ("
               + record.failedNodes().size()
-              + " of "
+              + " of at most "
               + (config.maxRelocate() + 1)
-              + " nodes it may be tried on)");
+              + " nodes tried)");
     }
     if (pin().isEmpty()) {
       because.add(placed(ranking, node));
     }
     if (record.isMarked(ServiceRecord.RECOVERED)) {
       because.add(
-          "its former node was proven off: locks that it left on images do not keep it from"
-              + " starting");
+          "its previous node was fenced, so stale image locks of that node do not prevent its start");
     }
     impaired(node);
     if (!facts.waits().isEmpty()) {
@@ -344,7 +343,7 @@ public final class Explainer {
       waitsFor.add(starts.awaited(sid, node).get() + ", on " + node);
       boolean stays = config.maxRelocate() == 0 || pin().isPresent();
       next.add(
-          "it starts by itself when that is over"
+          "it starts automatically when that is resolved"
               + (stays ? "" : ", or on another node that can start it")
               + "; no start is attempted or counted until then");
       if (pin().isPresent() && namesVolume(starts.awaited(sid, node).get())) {
@@ -354,13 +353,13 @@ public final class Explainer {
                 .formatted(sid, sid.name(), node));
       }
     } else if (downtime.state().equals("waiting")) {
-      waitsFor.add("the HA manager of " + node + " to work again, or its lease to run out");
+      waitsFor.add("the HA manager of " + node + " to recover, or its lease to expire");
       next.add(
           "it is then started on "
               + node
-              + ", or recovered on another node if "
+              + ", or recovered on another node if the lease of "
               + node
-              + " ever had it under its lease");
+              + " ever covered it");
     } else {
       impaired(node);
     }
@@ -390,27 +389,29 @@ public final class Explainer {
     for (ServiceId other : after) {
       waitsFor.add(OrderText.progress(situation, other));
     }
-    next.add("the LRM of " + node + " starts it when that is so, or is waited for no longer");
+    next.add("the LRM of " + node + " starts it when they are ready or the timeout expires");
   }
 
   private String placed(Ranking ranking, NodeName node) {
     if (ranking.chosen().filter(chosen -> !chosen.equals(node)).isPresent()) {
       return switch (ranking.decidedBy()) {
-        case RULES -> "the rules leave only " + ranking.chosen().get();
-        case MAINTENANCE -> "the maintenance of " + ranking.chosen().get() + " is over";
-        case NOTHING, NO_FAILBACK, STAYS, SCORE -> ranking.chosen().get() + " is better placed";
+        case RULES -> "the rules allow only " + ranking.chosen().get();
+        case MAINTENANCE -> "the maintenance of " + ranking.chosen().get() + " has ended";
+        case NOTHING, NO_FAILBACK, STAYS, SCORE ->
+            "the scheduler prefers " + ranking.chosen().get();
       };
     }
     return switch (ranking.decidedBy()) {
       case NOTHING ->
-          "no node is eligible, so it stays on " + node + " as long as that lets it run";
-      case NO_FAILBACK -> "it stays on " + node + ": its failback is off, and it may be there";
+          "no node is eligible, so it stays on " + node + " as long as it can run there";
+      case NO_FAILBACK ->
+          "it stays on " + node + ": failback is disabled, and that node is allowed";
       case MAINTENANCE -> "it is back on " + node + " after that node's maintenance";
       case RULES -> "it is on " + node + ": no other node is eligible";
       case STAYS, SCORE ->
           "it stays on "
               + node
-              + ": that node is eligible, and a running guest is not moved without a reason";
+              + ": that node is eligible, and a running guest is not migrated without a reason";
     };
   }
 
@@ -420,8 +421,8 @@ public final class Explainer {
         .ifPresentOrElse(
             chosen -> next.add("it is started on " + chosen + " " + NEXT_ROUND),
             () -> {
-              waitsFor.add("a node that may take it: no one is eligible now");
-              next.add("every round of the master looks again, every 10 s");
+              waitsFor.add("an eligible node: there is none at the moment");
+              next.add("the master retries every 10 s");
             });
   }
 
@@ -445,17 +446,16 @@ public final class Explainer {
     }
     LrmStatus lrm = situation.lrms().get(node);
     if (lrm != null && !lrm.stopsByItself()) {
-      unguarded(
-          node, device, lrm.unguarded() ? "was lost while HA was disarmed" : "has no watchdog");
+      unguarded(node, device, lrm.unguarded() ? "failed while HA was disarmed" : "has no watchdog");
       return;
     }
     OptionalLong promise = lrm == null ? OptionalLong.empty() : lrm.promise();
     waitsFor.add(
         device
-            ? "proof that " + node + " is off: its fence device is asked, else its time runs out"
+            ? node + " to be fenced: by its fence device, or else when its timeout expires"
             : promise.isPresent()
-                ? "the lease of " + node + " to run out, after which it has stopped by itself"
-                : "the lock of " + node + " to run out, as it has no verified fence device");
+                ? "the lease of " + node + " to expire, by which time it has fenced itself"
+                : "the lock of " + node + " to expire, because it has no verified fence device");
     if (!situation.count(situation.online()).isQuorate()) {
       next.add("nothing is started until the cluster has quorum again: see 'pvecm status'");
       return;
@@ -466,9 +466,9 @@ public final class Explainer {
     Long since = facts.lostForSeconds().get(node);
     long left = since == null ? most : Math.max(0, most - since);
     next.add(
-        "it is started elsewhere as soon as "
+        "it fails over as soon as "
             + node
-            + " is proven off, "
+            + " is fenced, "
             + (left == 0 ? "which is due now" : "at the latest in about " + left + " s"));
   }
 
@@ -476,21 +476,25 @@ public final class Explainer {
   private void unguarded(NodeName node, boolean device, String why) {
     waitsFor.add(
         device
-            ? "proof that " + node + " is off, for which its fence device is asked"
-            : node + " to return: it has no fence device that could prove it off");
+            ? node + " to be fenced by its fence device"
+            : node + " to return: it has no fence device that could confirm that it is off");
     next.add(
         device
-            ? "it is started elsewhere as soon as "
+            ? "it fails over as soon as "
                 + node
-                + " is proven off; it goes on there if "
+                + " is fenced; it stays on "
                 + node
-                + " returns before"
-            : "it goes on there; if you know that "
+                + " if that node returns first"
+            : "it stays on that node; if you are sure that "
                 + node
-                + " is off: 'quorate fence confirm "
+                + " is powered off, run 'quorate fence confirm "
                 + node
                 + "'");
-    because.add(node + " " + why + ": it may run on there, and nobody resets it");
+    because.add(
+        node
+            + " "
+            + why
+            + ": the guest may still be running there, and no watchdog resets the node");
   }
 
   private void queued(ServiceRecord record) {
@@ -498,7 +502,7 @@ public final class Explainer {
       next.add(
           "the queued command '"
               + String.join(" ", record.command())
-              + "' is carried out "
+              + "' is executed "
               + NEXT_ROUND);
     }
   }

@@ -66,10 +66,7 @@ record FailoverText(
               + ReplicatedGuest.ageText(replicas.minutes(guest.sid(), node)));
       for (ReplicaState newer : replicas.newerThan(guest.sid(), node)) {
         sentences.add(
-            "the newer replica on "
-                + newer.node()
-                + " is passed over: "
-                + about(Set.of(newer.node())));
+            "the newer replica on " + newer.node() + " is skipped: " + about(Set.of(newer.node())));
       }
     }
     return sentences;

@@ -152,7 +152,7 @@ public final class NodeText {
             partners.resources().stream().filter(other -> !other.equals(sid)).toList();
         yield switch (partners.affinity()) {
           case POSITIVE -> "together with " + NodeReasons.names(others);
-          case NEGATIVE -> "apart from " + NodeReasons.names(others);
+          case NEGATIVE -> "separate from " + NodeReasons.names(others);
         };
       }
     };

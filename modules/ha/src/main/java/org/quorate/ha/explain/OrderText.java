@@ -32,7 +32,7 @@ final class OrderText {
   static String progress(Situation situation, ServiceId other) {
     ServiceRecord record = situation.status().services().get(other);
     if (record == null) {
-      return other + " is not taken up by the HA manager yet";
+      return other + " is not managed by the HA manager yet";
     }
     Situation.Guest guest = situation.guests().get(other);
     boolean runs = guest != null && guest.running() && guest.home().equals(record.node());
@@ -41,7 +41,7 @@ final class OrderText {
             other,
             record.state().text(),
             record.node(),
-            runs ? "runs, but is not ready" : "does not run",
+            runs ? "is running, but not ready" : "is not running",
             other);
   }
 
@@ -50,8 +50,7 @@ final class OrderText {
   }
 
   private static String how(OrderRule rule) {
-    String most =
-        rule.timeoutSeconds() == 0 ? "" : ", after " + rule.timeoutSeconds() + " s in any case";
+    String most = rule.timeoutSeconds() == 0 ? "" : ", timeout " + rule.timeoutSeconds() + " s";
     return " (" + rule.ready().shown() + most + ")";
   }
 

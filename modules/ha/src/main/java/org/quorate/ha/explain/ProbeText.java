@@ -31,7 +31,7 @@ public final class ProbeText {
     facts.seen().ifPresent(seen -> looks(sentences, check, seen, nowSeconds));
     if (facts.actions() > 0) {
       sentences.add(
-          "restarted or relocated %s within the last hour; at %d it is left alone"
+          "restarted or relocated %s within the last hour; automatic recovery is suspended at %d"
               .formatted(
                   facts.actions() == 1 ? "once" : facts.actions() + " times",
                   RemedyInhibitor.GUEST_ACTIONS_MAX));
@@ -41,7 +41,8 @@ public final class ProbeText {
 
   private static String away(HealthCheck check) {
     return check.enabled()
-        ? "no node looks at it: it is looked at while it is started and nothing else goes on"
+        ? "not being probed: probes run only while the guest is started and no other operation"
+            + " is in progress"
         : "disabled";
   }
 
@@ -49,22 +50,22 @@ public final class ProbeText {
       List<String> sentences, HealthCheck check, PublishedHealth seen, long nowSeconds) {
     sentences.add(
         (seen.strikes() == 0
-                ? "no strike"
-                : seen.strikes()
-                    + (seen.strikes() == 1 ? " strike, " : " strikes, ")
-                    + check.strikes()
-                    + " are too many")
+                ? "no failed probes"
+                : (seen.strikes()
+                        + (seen.strikes() == 1 ? " failed probe, " : " failed probes, ")
+                        + check.strikes())
+                    + " trigger recovery")
             + ", "
             + next(check, seen, nowSeconds));
     long graceLeft = seen.sinceSeconds() + check.graceSeconds() - nowSeconds;
     if (seen.state().equals(HealthState.GRACE.text()) && graceLeft > 0) {
-      sentences.add("silence counts in " + graceLeft + " s");
+      sentences.add("the grace period ends in " + graceLeft + " s");
     }
     if (!seen.reason().isEmpty()) {
-      sentences.add((isBraked(seen) ? "left alone: " : "because ") + seen.reason());
+      sentences.add((isBraked(seen) ? "recovery suspended: " : "because ") + seen.reason());
     }
     if (!seen.answered()) {
-      sentences.add("it has not answered on its node since it has this probe");
+      sentences.add("it has not responded on its current node since this probe was added");
     }
     seen.failed()
         .ifPresent(
@@ -78,8 +79,8 @@ public final class ProbeText {
   /** What a node shows of a guest that answers is up to half a minute old. */
   private static String next(HealthCheck check, PublishedHealth seen, long nowSeconds) {
     return seen.dueSeconds() > nowSeconds
-        ? "next look in " + (seen.dueSeconds() - nowSeconds) + " s"
-        : "looked at every " + check.intervalSeconds() + " s";
+        ? "next probe in " + (seen.dueSeconds() - nowSeconds) + " s"
+        : "probed every " + check.intervalSeconds() + " s";
   }
 
   private static boolean isBraked(PublishedHealth seen) {

@@ -12,13 +12,14 @@ final class StorageOutageText {
   static String next(StorageConstraints.Guest guest, ServiceId sid, NodeName node) {
     return switch (guest.policy()) {
       case TELL ->
-          "it waits for the storage, and the cluster's log says so: 'ha-manager set "
+          "it waits for the storage, which is reported in the cluster log; 'ha-manager set "
               + sid
-              + " --impaired-storage relocate' would restart it elsewhere";
-      case WAIT -> "it waits for the storage, as its impaired-storage is 'wait'";
+              + " --impaired-storage relocate' would restart it on another node";
+      case WAIT -> "it waits for the storage, because impaired-storage is set to 'wait'";
       case RELOCATE ->
           guest.movable()
-              ? "after %d s without the storage it is stopped, then started on a node that has it"
+              ? ("after %d s without the storage it is stopped, then started on a node that can reach"
+                      + " the storage")
                   .formatted(StorageWatch.PATIENCE_MS / 1000)
               : "it waits for the storage: only " + node + " has its disks";
     };

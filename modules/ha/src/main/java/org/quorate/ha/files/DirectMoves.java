@@ -34,10 +34,10 @@ public final class DirectMoves {
         return false;
       }
       files.moveGuest(sid, self, target);
-      LOG.info("{} is handed to {} without quorate-api", sid, target);
+      LOG.info("reassigning {} to {} without quorate-api", sid, target);
       return true;
     } catch (IOException failed) {
-      LOG.warn("{} cannot be handed to {}: {}", sid, target, failed.getMessage());
+      LOG.warn("cannot reassign {} to {}: {}", sid, target, failed.getMessage());
       return false;
     }
   }

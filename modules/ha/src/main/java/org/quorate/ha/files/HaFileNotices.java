@@ -81,7 +81,7 @@ public final class HaFileNotices {
     for (String key : profile.line().keySet()) {
       if (!SETTINGS.contains(key)) {
         throw new InvalidInput(
-            "'%s' of 'ha' is not known and has no effect: use %s"
+            "unknown option '%s' of 'ha' is ignored: use %s"
                 .formatted(Quoted.of(key), String.join(", ", SETTINGS)));
       }
     }

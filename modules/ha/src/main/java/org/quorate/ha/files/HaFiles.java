@@ -255,7 +255,7 @@ public final class HaFiles {
     List<String> lines = new ArrayList<>(lines(COMMANDS));
     if (lines.size() >= COMMANDS_MAX || line.chars().anyMatch(Character::isISOControl)) {
       throw new InvalidInput(
-          "the HA manager's queue is full: is there a master? See 'ha-manager status'");
+          "the HA command queue is full: check with 'ha-manager status' that a master is active");
     }
     lines.add(line);
     tree.directories("ha");
@@ -277,7 +277,7 @@ public final class HaFiles {
       return;
     }
     String config =
-        text.orElseThrow(() -> new IOException("there is no " + source + " to be moved"));
+        text.orElseThrow(() -> new IOException("cannot move " + source + ": it does not exist"));
     String unlocked = withoutStaleLock(config);
     if (!unlocked.equals(config)) {
       tree.write(source, unlocked);

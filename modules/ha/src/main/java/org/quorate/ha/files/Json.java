@@ -32,7 +32,7 @@ final class Json {
       }
     } catch (JacksonException broken) {
       throw new InvalidInput(
-          file + " is not JSON: " + Quoted.of(String.valueOf(broken.getOriginalMessage())));
+          file + " is not valid JSON: " + Quoted.of(String.valueOf(broken.getOriginalMessage())));
     }
     throw new InvalidInput(file + " is not a JSON object");
   }
@@ -43,7 +43,7 @@ final class Json {
     if (value.isString() || value.isNumber()) {
       return value.asString();
     }
-    throw new InvalidInput("the field '" + field + "' is missing or not a text");
+    throw new InvalidInput("the field '" + field + "' is missing or not a string");
   }
 
   static long number(JsonNode object, String field, long fallback) {

@@ -58,7 +58,8 @@ final class MappingConstraints {
         if (!nodes.isEmpty()) {
           ties.add(
               new HostConstraints.Tie(
-                  "its %s is mapping '%s'".formatted(option.getKey(), name.orElseThrow()), nodes));
+                  "its %s uses mapping '%s'".formatted(option.getKey(), name.orElseThrow()),
+                  nodes));
         }
       }
     }

@@ -47,7 +47,8 @@ public record Resources(
         ServiceId sid = new ServiceId(section.type(), section.id());
         NodeName home = homes.get(sid);
         if (home == null) {
-          homeless.add(section.notice(HaFiles.RESOURCES, "there is no guest for " + sid));
+          homeless.add(
+              section.notice(HaFiles.RESOURCES, "the guest of " + sid + " does not exist"));
         } else {
           managed.put(sid, service(section, home));
         }
@@ -72,7 +73,7 @@ public record Resources(
   private static int count(Section section, String key) {
     String text = section.get(key).orElse(Integer.toString(COUNT_DEFAULT));
     if (!text.matches("[0-9]{1,4}")) {
-      throw new InvalidInput("'" + key + "' of " + section.id() + " must be a number from 0");
+      throw new InvalidInput("'" + key + "' of " + section.id() + " must be a non-negative number");
     }
     return Integer.parseInt(text);
   }

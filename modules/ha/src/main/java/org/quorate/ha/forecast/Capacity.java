@@ -103,14 +103,16 @@ public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecas
 
   /** For people: what can be borne, and what goes wrong beyond. */
   public String sentence() {
-    String bears =
+    String tolerated =
         nodes == 0
-            ? "no node may be lost"
-            : (exact ? "" : "it seems that ")
+            ? "the cluster cannot tolerate a node failure"
+            : "the cluster "
+                + (exact ? "" : "probably ")
+                + "tolerates "
                 + (open ? "at least " : "")
-                + (nodes == 1 ? "any 1 node" : "any " + nodes + " nodes")
-                + " may be lost";
-    return bears + " with every HA guest running again" + (broken == null ? "" : "; " + beyond());
+                + (nodes == 1 ? "1 node failure" : nodes + " node failures")
+                + " with all HA guests recovered";
+    return tolerated + (broken == null ? "" : "; " + beyond());
   }
 
   /** What goes wrong when one node more is lost; empty when nothing does. */
@@ -126,6 +128,6 @@ public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecas
         .filter(Forecast.Stranded::highlyAvailable)
         .findFirst()
         .map(guest -> "without " + lost + ", " + guest.sid() + " cannot run (" + guest.why() + ")")
-        .orElse("without " + lost + " the cluster does not come to rest");
+        .orElse("without " + lost + " the guest placement does not stabilize");
   }
 }

@@ -38,7 +38,8 @@ public record FailoverTarget(int nodes, boolean refuse) {
 
   private static InvalidInput wrong(String key, String value, String right) {
     return new InvalidInput(
-        "'%s' of 'ha' in quorate.cfg is '%s': give %s".formatted(key, Quoted.of(value), right));
+        "option '%s' of 'ha' in quorate.cfg has the invalid value '%s': use %s"
+            .formatted(key, Quoted.of(value), right));
   }
 
   public boolean isKeptBy(Capacity capacity) {
@@ -51,7 +52,8 @@ public record FailoverTarget(int nodes, boolean refuse) {
       return Optional.empty();
     }
     return Optional.of(
-        "with %s running the cluster cannot lose the promised %d node%s any more: %s; free memory,"
+        ("with %s running, the cluster no longer tolerates the configured %d node failure%s:"
+                    + " %s; free up memory,")
                 .formatted(sid, nodes, nodes == 1 ? "" : "s", with.beyond())
             + " add a node, or change 'absorb' of 'ha' in /etc/pve/quorate.cfg");
   }

@@ -316,7 +316,7 @@ final class ForecastCluster {
   }
 
   private ForecastDaemons daemons(NodeName node) {
-    return Objects.requireNonNull(daemons.get(node), "a lost node's work is gone with it");
+    return Objects.requireNonNull(daemons.get(node), "the jobs of a failed node are discarded");
   }
 
   private GuestAction carriedOut(GuestAction action) {
@@ -335,7 +335,12 @@ final class ForecastCluster {
         NodeName target = move.job().target();
         if (target == null || lost.contains(target)) {
           return new GuestAction(
-              sid, action.node(), move, action.orderedMs(), action.endMs(), "its target is lost");
+              sid,
+              action.node(),
+              move,
+              action.orderedMs(),
+              action.endMs(),
+              "its target node has failed");
         }
         boolean ran = there(action.node()).remove(sid);
         services.computeIfPresent(sid, (same, config) -> config.withHome(target));

@@ -183,7 +183,7 @@ final class ForecastDaemons {
       case Question.TakeLock(LockName lock, Set<NodeName> breakIfHeldBy) ->
           answers.with(lock, world.take(lock, node, breakIfHeldBy));
       case Question.TakeCommandLines ignored -> answers.withCommandLines(List.of());
-      case Question.DoJob ignored -> throw new IllegalStateException("jobs run beside the rounds");
+      case Question.DoJob ignored -> throw new IllegalStateException("jobs run asynchronously");
     };
   }
 

@@ -19,10 +19,10 @@ public final class ForecastText {
     List<?> stranded = rows(forecast, "stranded");
     List<?> moves = rows(forecast, "moves");
     List<?> lost = rows(forecast, "lost");
-    String die = lost.size() == 1 ? " dies now: " : " die now: ";
+    String die = lost.size() == 1 ? " fails now: " : " fail now: ";
     lines.add("If " + join(lost, " and ") + die + verdict(forecast));
     if (!restarts.isEmpty()) {
-      lines.add("  restart, in this order:");
+      lines.add("  restarted, in this order:");
       int number = 0;
       for (Object row : restarts) {
         Map<?, ?> restart = (Map<?, ?>) row;
@@ -40,14 +40,14 @@ public final class ForecastText {
       }
     }
     if (!moves.isEmpty()) {
-      lines.add("  move as a consequence:");
+      lines.add("  migrated as a consequence:");
       for (Object row : moves) {
         Map<?, ?> move = (Map<?, ?>) row;
         lines.add("    " + guest(move) + " from " + move.get("from") + " to " + move.get("to"));
       }
     }
     if (!stranded.isEmpty()) {
-      lines.add("  do not run:");
+      lines.add("  not recovered:");
       for (Object row : stranded) {
         Map<?, ?> guest = (Map<?, ?>) row;
         lines.add("    " + guest(guest) + " of " + guest.get("from") + ": " + guest.get("why"));
@@ -61,10 +61,11 @@ public final class ForecastText {
     if (!isSet(forecast, "quorate")) {
       return String.format(
           Locale.ROOT,
-          "the rest has %s of the %s votes needed%s, so there is no quorum and nothing is started.",
+          "the remaining nodes have %s of the %s votes needed%s, so there is no quorum and"
+              + " nothing is started.",
           forecast.get("votes"),
           forecast.get("quorum"),
-          isSet(forecast, "witness-away") ? " (the witness does not vote)" : "");
+          isSet(forecast, "witness-away") ? " (the QDevice does not vote)" : "");
     }
     int restarts = rows(forecast, "restarts").size();
     long down =
@@ -77,7 +78,9 @@ public final class ForecastText {
                 + " again within "
                 + seconds(forecast, "seconds");
     String lacking = down == 0 ? "" : ", " + count(down, "HA guest") + " cannot";
-    return again + lacking + (isSet(forecast, "settled") ? "." : "; it does not come to rest.");
+    return again
+        + lacking
+        + (isSet(forecast, "settled") ? "." : "; the guest placement does not stabilize.");
   }
 
   private static String count(long number, String what) {
@@ -87,7 +90,7 @@ public final class ForecastText {
   private static String restart(int number, Map<?, ?> row) {
     return String.format(
         Locale.ROOT,
-        "    %3d. %s on %s: start after %s, runs after %s",
+        "    %3d. %s on %s: start after %s, running after %s",
         number,
         guest(row),
         row.get("to"),
@@ -98,11 +101,11 @@ public final class ForecastText {
   private static String replica(Map<?, ?> restart) {
     Object node = restart.get("replica-node");
     String where = node == null || node.equals(restart.get("to")) ? "there" : "on " + node;
-    return "from its replica " + where + ", " + age(restart) + ": what it wrote since is lost";
+    return "from its replica " + where + ", " + age(restart) + ": later writes are lost";
   }
 
   private static String passedOver(Map<?, ?> newer) {
-    return "the newer replica on %s, %s, is passed over: %s"
+    return "the newer replica on %s, %s, is skipped: %s"
         .formatted(newer.get("replica-node"), age(newer), newer.get("why"));
   }
 
@@ -117,12 +120,12 @@ public final class ForecastText {
     List<?> after = rows(wait, "after");
     String rule = " (start order '" + wait.get("rule") + "')";
     return isSet(wait, "in-vain")
-        ? "has waited in vain for " + join(after, ", ") + rule
+        ? "after a timeout waiting for " + join(after, ", ") + rule
         : "when " + join(after, ", ") + (after.size() == 1 ? " is" : " are") + " ready" + rule;
   }
 
   private static String probe(Map<?, ?> restart) {
-    return "probed by %s: silence counts from %s on"
+    return "probed by %s: the grace period ends after %s"
         .formatted(restart.get("probe"), seconds(restart, "probe-counts-seconds"));
   }
 

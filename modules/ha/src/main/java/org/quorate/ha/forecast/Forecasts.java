@@ -108,7 +108,7 @@ public final class Forecasts {
 
   private String noQuorum() {
     return situation.quorum().deviceIsAway()
-        ? "no quorum is left, because the witness does not vote: see 'pvecm qdevice status'"
+        ? "no quorum is left, because the QDevice does not vote: see 'pvecm qdevice status'"
         : "no quorum is left: nothing is started";
   }
 
@@ -182,7 +182,7 @@ public final class Forecasts {
                   guest.name(),
                   from,
                   false,
-                  "it is not under HA management: 'ha-manager add " + sid + "' would change that"));
+                  "it is not managed by HA: add it with 'ha-manager add " + sid + "'"));
         }
         return;
       }
@@ -259,20 +259,20 @@ public final class Forecasts {
         return String.join("; ", refused);
       }
       if (record == null) {
-        return "the HA manager has not taken it up";
+        return "the HA manager does not manage it yet";
       }
       Optional<String> pin = after.placement.starts().pin(sid);
       if (record.state() == ServiceState.RECOVERY && pin.isPresent()) {
         return pin.get() + ": it waits for " + record.node();
       }
       if (record.state() == ServiceState.RECOVERY) {
-        return "no node may take it: "
+        return "no node is eligible: "
             + NodeText.joined(
                 NodeText.of(situation.with(after.status, after.services, after.placement), sid))
             + remedies(sid);
       }
       if (after.status.disarm() != null) {
-        return "the HA manager is disarmed: 'ha-manager crm-command arm-ha' ends that";
+        return "the HA manager is disarmed: arm it with 'ha-manager crm-command arm-ha'";
       }
       if (record.state() == ServiceState.STARTED && after.waited.containsKey(sid)) {
         return after.waited.get(sid).values().stream()
@@ -287,9 +287,11 @@ public final class Forecasts {
       }
       return switch (record.state()) {
         case ERROR ->
-            "it is in state error: repair it, then 'ha-manager set " + sid + " --state disabled'";
+            "it is in state error: fix the cause, then run 'ha-manager set "
+                + sid
+                + " --state disabled'";
         case FREEZE -> "it is frozen while the LRM of " + record.node() + " restarts";
-        default -> "it does not come to rest: it is in state " + record.state().text();
+        default -> "its state does not stabilize: it is in state " + record.state().text();
       };
     }
   }

@@ -167,7 +167,7 @@ public final class ApiGuests implements Guests {
           .path("qmpstatus")
           .asString("");
     } catch (IOException unknown) {
-      LOG.debug("{}: its state is not known: {}", sid, unknown.getMessage());
+      LOG.debug("{}: cannot determine its state: {}", sid, unknown.getMessage());
       return "";
     }
   }
@@ -260,9 +260,9 @@ public final class ApiGuests implements Guests {
         }
         Thread.sleep(POLL);
       }
-      LOG.warn("{}{}: it is not seen on {}", sid, MIGRATE, target);
+      LOG.warn("{}{}: it was not found on {}", sid, MIGRATE, target);
     } catch (IOException unknown) {
-      LOG.warn("{}{}: where it is is not known: {}", sid, MIGRATE, unknown.getMessage());
+      LOG.warn("{}{}: cannot determine its node: {}", sid, MIGRATE, unknown.getMessage());
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
@@ -300,10 +300,10 @@ public final class ApiGuests implements Guests {
 
   private void cancelTask(ServiceId sid, String action, String upid) {
     try {
-      LOG.info("{}{}: asked to end", sid, action);
+      LOG.info("{}{}: cancellation requested", sid, action);
       var unused = api.call("DELETE", node + "/tasks/" + Upid.pathSegment(upid), Map.of());
     } catch (IOException failed) {
-      LOG.warn("{}{}: cannot be ended: {}", sid, action, failed.getMessage());
+      LOG.warn("{}{}: cannot cancel it: {}", sid, action, failed.getMessage());
     }
   }
 
@@ -362,7 +362,7 @@ public final class ApiGuests implements Guests {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (Exception unknown) {
-      LOG.warn("{}{}: its end is not known: {}", sid, action, unknown.getMessage());
+      LOG.warn("{}{}: cannot determine its result: {}", sid, action, unknown.getMessage());
     }
     return false;
   }
@@ -391,8 +391,8 @@ public final class ApiGuests implements Guests {
       }
       Thread.sleep(POLL);
     }
-    tell(sid, action, "no end within " + limit.toSeconds() + " s");
-    LOG.warn("{}{}: no end within {} s", sid, action, limit.toSeconds());
+    tell(sid, action, "timed out after " + limit.toSeconds() + " s");
+    LOG.warn("{}{}: timed out after {} s", sid, action, limit.toSeconds());
     cancelTask(sid, action, upid);
     return false;
   }

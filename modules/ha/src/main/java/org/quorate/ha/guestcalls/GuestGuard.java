@@ -82,7 +82,8 @@ public final class GuestGuard {
                   .collect(Collectors.toUnmodifiableSet())
               : Set.of());
     } catch (IOException | InvalidInput broken) {
-      LOG.error("it is not known which HA guests run here: {}: {}", record, broken.getMessage());
+      LOG.error(
+          "cannot determine which HA guests run on this node: {}: {}", record, broken.getMessage());
       return Optional.empty();
     }
   }

@@ -116,7 +116,7 @@ public final class GuestJobs {
   }
 
   private void takeOver(Job job, Optional<Boolean> ok) {
-    LOG.info("{} of {}: taken over from an earlier daemon", job.command().text(), job.service());
+    LOG.info("{} of {}: resumed after a daemon restart", job.command().text(), job.service());
     if (ok.isPresent()) {
       synchronized (this) {
         open.put(job, ok);

@@ -72,7 +72,7 @@ public final class GuestProcesses implements AutoCloseable {
       forget();
       return running(guests).isEmpty() && guests.stream().noneMatch(this::isContainer);
     } catch (IOException unreadable) {
-      LOG.error("the guests' processes cannot be seen: {}", unreadable.getMessage());
+      LOG.error("cannot list the guest processes: {}", unreadable.getMessage());
       return false;
     }
   }
@@ -102,15 +102,15 @@ public final class GuestProcesses implements AutoCloseable {
       return;
     }
     if (fd < 0) {
-      throw new IOException("process " + pid + " cannot be held: errno " + -fd);
+      throw new IOException("cannot open process " + pid + ": errno " + -fd);
     }
     held.put(pid, fd);
     if (known == null) {
-      LOG.warn("ending the guest's process {}", pid);
+      LOG.warn("killing guest process {}", pid);
     }
     int sent = kernel.kill(fd);
     if (sent < 0 && sent != -NO_SUCH_PROCESS) {
-      throw new IOException("process " + pid + " cannot be killed: errno " + -sent);
+      throw new IOException("cannot kill process " + pid + ": errno " + -sent);
     }
   }
 

@@ -73,7 +73,7 @@ final class JobRecord {
           new Entry(
               job, words[5].equals(NONE) ? Optional.empty() : Optional.of(words[5].equals(OK))));
     } catch (InvalidInput broken) {
-      LOG.warn("a job of an earlier daemon cannot be read: {}", broken.getMessage());
+      LOG.warn("cannot read a job record from before the daemon restart: {}", broken.getMessage());
       return Optional.empty();
     }
   }
@@ -95,7 +95,7 @@ final class JobRecord {
           file, jobs.entrySet().stream().map(e -> line(e.getKey(), e.getValue())).toList());
 
     } catch (IOException full) {
-      LOG.warn("{}: {}; a restart would not know of a job", file, full.getMessage());
+      LOG.warn("{}: {}; the job cannot be resumed after a daemon restart", file, full.getMessage());
     }
   }
 }

@@ -60,7 +60,7 @@ public final class LocalApi {
     private static final long serialVersionUID = 1L;
 
     Absent(IOException cause) {
-      super("quorate-api does not listen: " + cause.getMessage(), cause);
+      super("cannot connect to quorate-api: " + cause.getMessage(), cause);
     }
   }
 
@@ -125,13 +125,13 @@ public final class LocalApi {
         .write(new DataOutputStream(Channels.newOutputStream(channel)));
     LocalFrame frame = LocalFrame.read(new DataInputStream(Channels.newInputStream(channel)));
     if (frame == null || frame.kind() != LocalFrame.Kind.ANSWER) {
-      throw new IOException("quorate-api closed the connection without an answer");
+      throw new IOException("quorate-api closed the connection without a response");
     }
     JsonNode answer;
     try {
       answer = JSON.readTree(frame.payload());
     } catch (JacksonException broken) {
-      throw new IOException("quorate-api answered something else than JSON", broken);
+      throw new IOException("quorate-api returned invalid JSON", broken);
     }
     int status = answer.path("status").asInt(500);
     if (status / 100 != 2) {

@@ -86,7 +86,8 @@ final class TaskRecord {
               .toList());
 
     } catch (IOException full) {
-      LOG.warn("{}: {}; a restart would not know of a task", file, full.getMessage());
+      LOG.warn(
+          "{}: {}; the task cannot be resumed after a daemon restart", file, full.getMessage());
     }
   }
 }

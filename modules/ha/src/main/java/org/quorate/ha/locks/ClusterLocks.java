@@ -184,10 +184,10 @@ public final class ClusterLocks {
     if (provenOff.test(owner.nodeid())) {
       boolean broken = store.breakLock(path(lock), owner.digest());
       LOG.info(
-          "lock {} of node {}, which is proven off, {}",
+          "lock {} of fenced node {} {}",
           lock.directory(),
           owner.nodeid(),
-          broken ? "is broken" : "changed meanwhile");
+          broken ? "was broken" : "changed in the meantime");
       return broken;
     }
     Long asked = askedNs.get(lock);

@@ -91,11 +91,11 @@ public final class EditLock {
   private void pause(long deadline) throws IOException, InterruptedException {
     if (System.nanoTime() > deadline) {
       throw new IOException(
-          "the configuration ("
+          "cannot lock the configuration ("
               + lock.directory()
-              + ") is being edited elsewhere for over "
+              + ") within "
               + WAIT.toSeconds()
-              + " s, or this node has no quorum: try again");
+              + " s: another task holds the lock, or this node has no quorum. Try again");
     }
     Thread.sleep(RETRY);
   }

@@ -45,7 +45,7 @@ public final class EtcPveLocks implements LockStore {
       tree.touch(path, Instant.EPOCH);
     } catch (IOException refused) {
       // The usual answer: the request is on its way, the change of time itself is refused.
-      LOG.debug("asked to drop {}: {}", path, refused.getMessage());
+      LOG.debug("requested the release of {}: {}", path, refused.getMessage());
     }
   }
 

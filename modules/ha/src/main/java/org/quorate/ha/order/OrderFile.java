@@ -69,7 +69,11 @@ public final class OrderFile {
         way ->
             skipped.add(
                 new FileNotice(
-                    PATH, 0, "the rules of the circle " + text(way) + " have no effect: open it")));
+                    PATH,
+                    0,
+                    "the rules in the dependency cycle "
+                        + text(way)
+                        + " have no effect: remove one of them")));
     this.all = List.copyOf(read);
     this.effective = found.isEmpty() ? enabled : circle.without();
     this.problems = List.copyOf(skipped);
@@ -115,7 +119,11 @@ public final class OrderFile {
         .ifPresent(
             way -> {
               throw new InvalidInput(
-                  "'" + rule.id() + "' would close a circle: " + text(way) + "; open it elsewhere");
+                  "'"
+                      + rule.id()
+                      + "' would create a dependency cycle: "
+                      + text(way)
+                      + "; remove another rule of the cycle first");
             });
     Section section = Section.of(OrderRule.TYPE, checked(rule.id()));
     section = section.with(RESOURCES, join(rule.resources())).with(AFTER, join(rule.after()));
@@ -177,7 +185,9 @@ public final class OrderFile {
   private static String checked(String id) {
     if (!ID.matcher(id).matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(id) + "' is no name: use a letter, then letters, digits, - and _");
+          "'"
+              + Quoted.of(id)
+              + "' is not a valid name: use a letter, then letters, digits, - and _");
     }
     return id;
   }
@@ -207,7 +217,7 @@ public final class OrderFile {
 
   private static int seconds(String text) {
     if (!text.strip().matches("[0-9]{1,6}")) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is no number of seconds");
+      throw new InvalidInput("'" + Quoted.of(text) + "' is not a number of seconds");
     }
     return Integer.parseInt(text.strip());
   }

@@ -43,13 +43,14 @@ public record OrderRule(
       throw new InvalidInput(
           "the timeout of '"
               + id
-              + "' must be 0 (for ever) to "
+              + "' must be 0 (no timeout) to "
               + TIMEOUT_MAX_SECONDS
               + " seconds");
     }
     for (ServiceId sid : resources) {
       if (after.contains(sid)) {
-        throw new InvalidInput("'" + id + "' lets " + sid + " wait for itself: name another one");
+        throw new InvalidInput(
+            "'" + id + "' makes " + sid + " wait for itself: specify another resource");
       }
     }
   }

@@ -46,15 +46,15 @@ public record StartWait(
     String most =
         untilMs.isPresent()
             ? "at most " + seconds(untilMs.getAsLong() - nowMs) + " more"
-            : "for ever if need be";
-    return "%s to be ready (%s, since %s), %s by start order '%s'"
+            : "without a timeout";
+    return "%s to be ready (%s, waiting for %s), %s, by start order '%s'"
         .formatted(names, words(), seconds(nowMs - sinceMs), most, rule);
   }
 
   private String words() {
     return switch (ready) {
       case Probe.Agent ignored -> "guest agent ping";
-      case Probe.Delay(int seconds) -> seconds == 0 ? "it runs" : "it runs for " + seconds + " s";
+      case Probe.Delay(int seconds) -> seconds == 0 ? "running" : "running for " + seconds + " s";
       case Probe.Tcp ignored -> ready.shown();
       case Probe.Http ignored -> ready.shown();
     };

@@ -171,7 +171,7 @@ public final class Rebalancing {
   private static NodeName node(Map<ServiceId, ServiceRecord> services, ServiceId sid) {
     ServiceRecord record = services.get(sid);
     if (record == null) {
-      throw new IllegalStateException(sid + " leads a bundle without a record");
+      throw new IllegalStateException(sid + " is the leader of a bundle but has no record");
     }
     return record.node();
   }

@@ -51,7 +51,7 @@ public record ReplicaPlacement(
     }
     if (!guest.owner().equals(record.node())) {
       // The configuration moves before or after the record does; a later round sees both.
-      return Optional.of("cannot take it while its configuration is on " + guest.owner());
+      return Optional.of("is not eligible while the guest's configuration is on " + guest.owner());
     }
     return record.state() == ServiceState.RECOVERY
         ? guest.failoverRefusal(node, nowSeconds)

@@ -73,10 +73,11 @@ public record ReplicatedGuest(
       return Optional.empty();
     }
     return Optional.of(
-        "has a replica that is %s%s, and no more than %d min may be lost: 'ha-manager set %s --max-replica-age 0' accepts it"
+        ("has a replica that is %s%s, and the maximum replica age is %d min: run 'ha-manager"
+                + " set %s --max-replica-age 0' to accept it")
             .formatted(
                 ageText(minutes),
-                minutes.isPresent() ? "" : " (its time is in the future)",
+                minutes.isPresent() ? "" : " (its timestamp is in the future)",
                 maxMinutes,
                 sid));
   }
@@ -107,7 +108,7 @@ public record ReplicatedGuest(
     if (replicas.on(node).isEmpty()) {
       return Optional.of(NO_REPLICA);
     }
-    return missingStorage(node).or(() -> migrationObstacle().map(why -> "cannot take it: " + why));
+    return missingStorage(node).or(() -> migrationObstacle().map(why -> "is not eligible: " + why));
   }
 
   /** As {@link #migrationRefusal}, as a sentence with the remedy. */

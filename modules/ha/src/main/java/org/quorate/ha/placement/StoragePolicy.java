@@ -37,6 +37,10 @@ public enum StoragePolicy {
       }
     }
     throw new InvalidInput(
-        "'" + Quoted.of(text) + "' is no " + KEY + ": use tell, wait or relocate");
+        "'"
+            + Quoted.of(text)
+            + "' is not a valid value for "
+            + KEY
+            + ": use tell, wait or relocate");
   }
 }

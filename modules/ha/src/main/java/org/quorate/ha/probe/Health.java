@@ -164,7 +164,7 @@ public final class Health {
       case UNKNOWN -> guests.put(check.service(), guest.dueAt(next));
       case ANSWERED -> {
         if (guest.state() == HealthState.BRAKED) {
-          tell(check.service(), "answers again");
+          tell(check.service(), "responds again");
         }
         guests.put(check.service(), guest.in(HealthState.HEALTHY, 0, nowMs, next, ""));
       }
@@ -211,22 +211,25 @@ public final class Health {
     } else if (limits.maxRelocate() > 0) {
       remedy(check, guest, Remedy.RELOCATE);
     } else {
-      brake(sid, guest, nextMs, "no restart is left and its max_relocate is 0: see to the guest");
+      brake(
+          sid,
+          guest,
+          nextMs,
+          "its restart limit is reached and its max_relocate is 0: check the guest");
     }
   }
 
   /** Told when it begins; the reason may change meanwhile, and is shown. */
   private void brake(ServiceId sid, GuestHealth guest, long nextMs, String reason) {
     if (guest.state() != HealthState.BRAKED) {
-      tell(sid, "does not answer and is left alone: " + reason);
+      tell(sid, "does not respond, and automatic recovery is suspended: " + reason);
     }
     guests.put(sid, guest.in(HealthState.BRAKED, guest.strikes(), nowMs, nextMs, reason));
   }
 
   private void remedy(HealthCheck check, GuestHealth guest, Remedy remedy) {
     ServiceId sid = check.service();
-    String reason =
-        "%s did not answer %d times in a row".formatted(check.probe().shown(), guest.strikes());
+    String reason = "%s failed %d times in a row".formatted(check.probe().shown(), guest.strikes());
     HealthState state =
         switch (remedy) {
           case RESTART -> HealthState.RESTART;

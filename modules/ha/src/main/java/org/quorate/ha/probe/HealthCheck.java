@@ -56,7 +56,8 @@ public record HealthCheck(
 
   public HealthCheck {
     if (probe instanceof Probe.Delay) {
-      throw new InvalidInput("a delay shows no health: check agent, tcp:HOST:PORT or http://...");
+      throw new InvalidInput(
+          "a delay cannot be used as a health check: use agent, tcp:HOST:PORT or http://...");
     }
     within("interval", intervalSeconds, INTERVAL_MIN, INTERVAL_MAX);
     within("timeout", timeoutSeconds, TIMEOUT_MIN, TIMEOUT_MAX);
@@ -81,7 +82,7 @@ public record HealthCheck(
 
   private static void within(String key, int number, int min, int max) {
     if (number < min || number > max) {
-      throw new InvalidInput("'%s' is %d: give %d to %d".formatted(key, number, min, max));
+      throw new InvalidInput("'%s' is %d: use %d to %d".formatted(key, number, min, max));
     }
   }
 }

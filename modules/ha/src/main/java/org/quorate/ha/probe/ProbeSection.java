@@ -29,14 +29,14 @@ final class ProbeSection {
    */
   static HealthCheck read(Section section) {
     if (!section.type().equals(TYPE)) {
-      throw new InvalidInput("'" + Quoted.of(section.type()) + "' is no type: use " + TYPE);
+      throw new InvalidInput("unknown type '" + Quoted.of(section.type()) + "': use " + TYPE);
     }
     return new HealthCheck(
         ServiceId.parse(section.id()),
         Probe.parse(
             section
                 .get(CHECK)
-                .orElseThrow(() -> new InvalidInput("it lacks '" + CHECK + "'; add it"))),
+                .orElseThrow(() -> new InvalidInput("option '" + CHECK + "' is missing; add it"))),
         number(section, INTERVAL, HealthCheck.INTERVAL_DEFAULT),
         number(section, TIMEOUT, HealthCheck.TIMEOUT_DEFAULT),
         number(section, STRIKES, HealthCheck.STRIKES_DEFAULT),
@@ -51,7 +51,7 @@ final class ProbeSection {
   private static int number(Section section, String key, int fallback) {
     String text = section.get(key).orElse(Integer.toString(fallback));
     if (!text.matches("[0-9]{1,5}")) {
-      throw new InvalidInput("'%s' is '%s': give a number".formatted(key, Quoted.of(text)));
+      throw new InvalidInput("'%s' is '%s': use a number".formatted(key, Quoted.of(text)));
     }
     return Integer.parseInt(text);
   }

@@ -51,7 +51,7 @@ public final class ProbesFile {
       try {
         HealthCheck check = ProbeSection.read(section);
         if (checks.putIfAbsent(check.service(), check) != null) {
-          throw new InvalidInput(check.service() + " has a probe already: remove one of both");
+          throw new InvalidInput(check.service() + " already has a probe: remove one of the two");
         }
       } catch (InvalidInput bad) {
         unreadable.put(section.id(), String.valueOf(bad.getMessage()));

@@ -48,13 +48,13 @@ public record PublishedHealth(
   public String sentence(long nowSeconds) {
     StringBuilder text = new StringBuilder(state);
     if (strikes > 0) {
-      text.append(strikes == 1 ? ", 1 strike" : ", " + strikes + " strikes");
+      text.append(strikes == 1 ? ", 1 failed probe" : ", " + strikes + " failed probes");
     }
     if (!reason.isEmpty()) {
       text.append(": ").append(reason);
     }
     if (dueSeconds > nowSeconds) {
-      text.append(", next look in ").append(dueSeconds - nowSeconds).append(" s");
+      text.append(", next probe in ").append(dueSeconds - nowSeconds).append(" s");
     }
     failed.ifPresent(
         failure ->

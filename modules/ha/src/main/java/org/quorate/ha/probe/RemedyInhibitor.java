@@ -45,7 +45,8 @@ public final class RemedyInhibitor {
   Optional<String> reason(ServiceId sid, GuestHealth guest) {
     if (!guest.answered()) {
       return Optional.of(
-          "it never answered on this node since it has this probe: see whether the check is right");
+          "it has never responded on this node since this probe was added: check the probe's"
+              + " configuration");
     }
     long silent =
         guests.values().stream()
@@ -55,18 +56,20 @@ public final class RemedyInhibitor {
     long looked = guests.values().stream().filter(RemedyInhibitor::known).count();
     if (silent >= TOGETHER_MIN && 2 * silent > looked) {
       return Optional.of(
-          "%d of the %d probed guests of this node are silent at once: see to the node's network"
+          ("%d of the %d probed guests on this node stopped responding at the same time: check"
+                  + " the node's network")
               .formatted(silent, looked));
     }
     long its = recent.stream().filter(action -> action.service().equals(sid)).count();
     if (its >= GUEST_ACTIONS_MAX) {
       return Optional.of(
-          "it was restarted or relocated %d times within an hour: see to the guest itself"
+          "it was restarted or relocated %d times within an hour: check the guest itself"
               .formatted(its));
     }
     if (recent.size() >= CLUSTER_ACTIONS_MAX) {
       return Optional.of(
-          "%d guests were restarted or relocated in this cluster within an hour: see what they share"
+          ("%d guests were restarted or relocated in this cluster within an hour: look for a"
+                  + " common cause")
               .formatted(recent.size()));
     }
     return Optional.empty();

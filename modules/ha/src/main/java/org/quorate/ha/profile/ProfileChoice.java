@@ -54,8 +54,8 @@ public record ProfileChoice(
                         ? Optional.empty()
                         : Optional.of(
                             lease.feedMs() > settings.leaseSeconds() * 1_000L
-                                ? "the ring reforms too slowly for a shorter lease"
-                                : "lease and watchdog-timeout are too long together"));
+                                ? "Corosync's token timeout is too long for a shorter lease"
+                                : "the sum of lease and watchdog-timeout is too large"));
     if (obstacle.isPresent() && isBesideProxmoxVe(settings, facts)) {
       return besideProxmoxVe(settings, facts.ring());
     }
@@ -71,7 +71,7 @@ public record ProfileChoice(
     }
     return new ProfileChoice(
         Profile.FAST,
-        settings.profile().isPresent() ? "configured" : "all managers are Quorate's",
+        settings.profile().isPresent() ? "configured" : "all nodes run Quorate's HA manager",
         lease,
         OptionalLong.of(lease.victimEndMs()),
         settings.guestsFirst().orElse(true));
@@ -92,7 +92,8 @@ public record ProfileChoice(
     boolean patient = BESIDE_THE_RING_MS + TOKENS * ring.tokenMs() <= lease.stopGuestsMs();
     return new ProfileChoice(
         Profile.FAST,
-        "all managers are Quorate's; a node without a fence device is waited for two minutes",
+        "all nodes run Quorate's HA manager; failover from a node without a fence device"
+            + " takes two minutes",
         lease,
         OptionalLong.empty(),
         settings.guestsFirst().orElse(patient));
@@ -103,16 +104,16 @@ public record ProfileChoice(
       return Optional.of("configured");
     }
     if (settings.watchdog().equals(ProfileSettings.WATCHDOG_NONE)) {
-      return Optional.of("there is no watchdog by configuration");
+      return Optional.of("the watchdog is disabled in the configuration");
     }
     if (facts.foreign().isPresent()) {
       return Optional.of(facts.foreign().get());
     }
     if (facts.multiplexer()) {
-      return Optional.of("the watchdog is behind the multiplexer, which lets a host run 70 s");
+      return Optional.of("watchdog-mux is in use, which resets a host only after 70 s");
     }
     return facts.ring().majorityVotes()
         ? Optional.empty()
-        : Optional.of("votes are not the nodes' alone (quorum device or two_node)");
+        : Optional.of("quorum is not a plain majority of nodes (QDevice or two_node)");
   }
 }

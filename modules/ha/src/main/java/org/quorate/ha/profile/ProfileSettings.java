@@ -116,6 +116,7 @@ public record ProfileSettings(
 
   private static InvalidInput wrong(String key, String value, String right) {
     return new InvalidInput(
-        "'%s' of 'ha' in quorate.cfg is '%s': give %s".formatted(key, Quoted.of(value), right));
+        "option '%s' of 'ha' in quorate.cfg has the invalid value '%s': use %s"
+            .formatted(key, Quoted.of(value), right));
   }
 }

@@ -99,7 +99,8 @@ public sealed interface Probe {
 
   private static InvalidInput refused(String text) {
     return new InvalidInput(
-        "'%s' is no probe: give agent, tcp:HOST:PORT, http://HOST[:PORT]/PATH or delay:SECONDS (up to %d)"
+        ("'%s' is not a valid probe: use agent, tcp:HOST:PORT, http://HOST[:PORT]/PATH or"
+                + " delay:SECONDS (up to %d)")
             .formatted(Quoted.of(ProbeUrls.maskedLines(text)), DELAY_MAX_SECONDS));
   }
 

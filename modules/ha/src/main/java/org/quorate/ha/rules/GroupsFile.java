@@ -55,13 +55,15 @@ public record GroupsFile(SortedMap<String, Group> groups, List<FileNotice> probl
   private static Group group(Section section) {
     if (!section.type().equals(TYPE)) {
       throw new InvalidInput(
-          "'" + Quoted.of(section.type()) + "' is not a type of group: use 'group: NAME'");
+          "'" + Quoted.of(section.type()) + "' is not a group type: use 'group: NAME'");
     }
     RuleSection.checkId(section.id());
     return new Group(
         section.id(),
         Lists.nodes(
-            section.get("nodes").orElseThrow(() -> new InvalidInput("it lacks 'nodes'; add it"))),
+            section
+                .get("nodes")
+                .orElseThrow(() -> new InvalidInput("option 'nodes' is missing; add it"))),
         section.flag("restricted", false),
         section.flag("nofailback", false),
         section.get("comment").orElse(null));

@@ -5,28 +5,28 @@ import java.util.Locale;
 /** What makes a rule impossible or void, in the order of the checks. */
 public enum Reason {
   RESOURCE_IN_SEVERAL_NODE_AFFINITY_RULES(
-      "a resource stands in more than one node affinity rule; leave it in one"),
-  FEWER_THAN_TWO_RESOURCES("it names fewer than two resources; add another"),
-  MORE_RESOURCES_THAN_NODES("it keeps apart more resources than the cluster has nodes; name fewer"),
+      "a resource is in more than one node affinity rule; keep it in only one"),
+  FEWER_THAN_TWO_RESOURCES("it lists fewer than two resources; add another"),
+  MORE_RESOURCES_THAN_NODES(
+      "it separates more resources than the cluster has nodes; list fewer resources"),
   CONFLICTS_WITH_POSITIVE_RULE(
-      "it keeps apart resources that other rules keep together; change one of them"),
+      "it separates resources that other rules keep together; change one of the rules"),
   CONFLICTS_WITH_NEGATIVE_RULE(
-      "it keeps together resources that another rule keeps apart; change one of them"),
+      "it keeps resources together that another rule separates; change one of the rules"),
   RESOURCE_AFFINITY_WITH_MULTI_PRIORITY_NODE_AFFINITY(
       "its resources have a node affinity rule with several priorities; use one priority"),
   MULTI_PRIORITY_NODE_AFFINITY_WITH_RESOURCE_AFFINITY(
       "its resources have a resource affinity rule and nodes of several priorities;"
           + " use one priority"),
   POSITIVE_RULE_SPANS_NODE_AFFINITY_RULES(
-      "its resources stand in more than one node affinity rule; put them into one"),
+      "its resources are in more than one node affinity rule; put them into one"),
   NODE_AFFINITY_SPLITS_POSITIVE_RULE(
-      "resources that are kept together stand in different node affinity rules;"
-          + " put them into one"),
+      "resources that are kept together are in different node affinity rules; put them into one"),
   NEGATIVE_RULE_LACKS_NODES(
-      "its resources' node affinity rules name fewer nodes than it keeps resources apart;"
-          + " name more nodes"),
+      "the node affinity rules of its resources allow fewer nodes than it has resources to"
+          + " separate; allow more nodes"),
   NODE_AFFINITY_STARVES_NEGATIVE_RULE(
-      "it leaves too few nodes for resources that are kept apart; name more nodes");
+      "it allows too few nodes for resources with negative affinity; allow more nodes");
 
   private final String sentence;
 

@@ -50,7 +50,7 @@ final class RuleSection {
           throw new InvalidInput(
               "'"
                   + Quoted.of(section.type())
-                  + "' is not a type of rule: use "
+                  + "' is not a rule type: use "
                   + NodeAffinityRule.TYPE
                   + " or "
                   + ResourceAffinityRule.TYPE);
@@ -106,11 +106,15 @@ final class RuleSection {
   static void checkId(String id) {
     if (!isId(id)) {
       throw new InvalidInput(
-          "'" + Quoted.of(id) + "' is not a name: use a letter, then letters, digits, '-' and '_'");
+          "'"
+              + Quoted.of(id)
+              + "' is not a valid name: use a letter, then letters, digits, '-' and '_'");
     }
   }
 
   private static String required(Section section, String key) {
-    return section.get(key).orElseThrow(() -> new InvalidInput("it lacks '" + key + "'; add it"));
+    return section
+        .get(key)
+        .orElseThrow(() -> new InvalidInput("option '" + key + "' is missing; add it"));
   }
 }

@@ -55,7 +55,8 @@ final class Loads {
   private int position(NodeName node) {
     Integer position = positions.get(node);
     if (position == null) {
-      throw new InvalidInput("there is no load of node '" + node + "'; give it with the others");
+      throw new InvalidInput(
+          "the load of node '" + node + "' is missing; provide it for every node");
     }
     return position;
   }

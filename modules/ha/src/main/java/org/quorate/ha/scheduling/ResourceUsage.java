@@ -133,7 +133,8 @@ final class ResourceUsage implements Usage {
 
   private SortedMap<NodeName, NodeLoad> sums() {
     for (NodeName node : changed) {
-      NodeLoad sum = Objects.requireNonNull(base.get(node), "services are put on known nodes only");
+      NodeLoad sum =
+          Objects.requireNonNull(base.get(node), "services can only be placed on known nodes");
       for (Demand demand : added.getOrDefault(node, Collections.emptySortedMap()).values()) {
         sum = sum.plus(demand);
       }

@@ -67,11 +67,15 @@ public record SchedulerSettings(
       return read.apply(text);
     } catch (NumberFormatException | InvalidInput bad) {
       throw new InvalidInput(
-          "'" + key + "' of 'crs' in datacenter.cfg is '" + Quoted.of(text) + "'; correct it");
+          "option '"
+              + key
+              + "' of 'crs' in datacenter.cfg has the invalid value '"
+              + Quoted.of(text)
+              + "'; correct it");
     }
   }
 
   private static boolean flag(String text) {
-    return Flag.parse(text).orElseThrow(() -> new InvalidInput("not a flag"));
+    return Flag.parse(text).orElseThrow(() -> new InvalidInput("not a boolean"));
   }
 }

@@ -32,7 +32,7 @@ public record Disarm(Mode mode, Phase phase) {
         case "ignore" -> IGNORE;
         default ->
             throw new InvalidInput(
-                "'" + Quoted.of(text) + "' is not a way to disarm; use freeze or ignore");
+                "'" + Quoted.of(text) + "' is not a disarm mode; use freeze or ignore");
       };
     }
   }

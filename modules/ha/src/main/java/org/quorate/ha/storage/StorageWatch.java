@@ -162,7 +162,7 @@ public final class StorageWatch {
       case WAIT -> {}
       case TELL -> {
         if (tells) {
-          tell(sid, how, "it waits for the storage, as its policy is 'tell'");
+          tell(sid, how, "it waits for the storage, because its policy is 'tell'");
         }
       }
       case RELOCATE -> {
@@ -175,8 +175,8 @@ public final class StorageWatch {
               sid,
               how,
               how.elsewhere()
-                  ? "it could not be relocated and is tried again in some minutes"
-                  : "no other node may take it, so it waits for the storage");
+                  ? "its relocation failed and will be retried in a few minutes"
+                  : "no other node is eligible, so it waits for the storage");
         }
       }
     }
@@ -184,7 +184,8 @@ public final class StorageWatch {
 
   private void tell(ServiceId sid, Impaired how, String consequence) {
     enter(sid, State.TOLD);
-    commands.add(new Command.Tell(sid, "runs where its node " + how.lack() + ": " + consequence));
+    commands.add(
+        new Command.Tell(sid, "is running, but its node " + how.lack() + ": " + consequence));
   }
 
   private void enter(ServiceId sid, State state) {

@@ -52,15 +52,15 @@ public final class Handover {
    */
   public void takeOver() throws IOException, InterruptedException {
     try {
-      stop(LRM, "Proxmox VE's local manager gives back its lock; the guests run on");
-      stop(CRM, "Proxmox VE's cluster manager ends; another node leads if this one did");
-      say.accept("both are kept from starting, until 'quorate ha giveback'");
+      stop(LRM, "stopping Proxmox VE's LRM, which releases its lock; the guests keep running");
+      stop(CRM, "stopping Proxmox VE's CRM; if this node was the master, another node takes over");
+      say.accept("masking both services until 'quorate ha giveback'");
       units.mask(CRM);
       units.mask(LRM);
-      say.accept("Quorate's HA manager starts");
+      say.accept("starting Quorate's HA manager");
       units.start(QUORATE);
     } catch (IOException failed) {
-      say.accept("that failed, so Proxmox VE's managers start again");
+      say.accept("that failed: restarting Proxmox VE's HA services");
       restore();
       throw failed;
     }
@@ -68,8 +68,10 @@ public final class Handover {
 
   /** Quorate's manager ends and Proxmox VE's begin; done again after a failure, it goes on. */
   public void giveBack() throws IOException, InterruptedException {
-    stop(QUORATE, "Quorate's HA manager gives back its locks; the guests run on");
-    say.accept("Proxmox VE's managers start");
+    stop(
+        QUORATE,
+        "stopping Quorate's HA manager, which releases its locks; the guests keep running");
+    say.accept("starting Proxmox VE's HA services");
     restore();
   }
 
@@ -77,7 +79,7 @@ public final class Handover {
     say.accept(what);
     units.stop(unit);
     if (units.isActive(unit)) {
-      throw new IOException(unit + " still runs: 'systemctl status " + unit + "' says why");
+      throw new IOException(unit + " is still running: see 'systemctl status " + unit + "'");
     }
   }
 

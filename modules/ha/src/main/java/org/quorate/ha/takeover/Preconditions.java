@@ -29,16 +29,15 @@ public final class Preconditions {
     List<String> against = new ArrayList<>();
     Optional<String> major = seen.version().map(version -> version.replaceFirst("\\..*", ""));
     if (major.isEmpty()) {
-      against.add("'pveversion' does not tell a version: is this a host with Proxmox VE?");
+      against.add("'pveversion' reports no version: check that this is a Proxmox VE host");
     } else if (!VERSIONS.contains(major.get())) {
       against.add(
-          "this host has Proxmox VE %s, and %s are known here: upgrade it first"
+          "this host runs Proxmox VE %s, but only %s are supported: upgrade it first"
               .formatted(seen.version().orElseThrow(), String.join(" and ", VERSIONS)));
     }
     if (!seen.watchdog()) {
       against.add(
-          "the watchdog's multiplexer does not listen: 'systemctl start watchdog-mux', or see why"
-              + " it ended");
+          "watchdog-mux is not running: run 'systemctl start watchdog-mux', or check why it stopped");
     }
     against.addAll(againstAnyChange(seen));
     return against;
@@ -47,20 +46,20 @@ public final class Preconditions {
   /** Why the node's HA cannot change hands now, whoever gets it. */
   public static List<String> againstAnyChange(HostFacts seen) {
     if (!seen.quorate()) {
-      return List.of("this node has no quorum: 'pvecm status' shows who is missing");
+      return List.of("this node has no quorum: 'pvecm status' shows which nodes are missing");
     }
     List<String> against = new ArrayList<>();
     if (seen.status().disarm() != null) {
       against.add(
-          "HA is disarmed, and nobody would take note of the change:"
-              + " 'ha-manager crm-command arm-ha' first");
+          "HA is disarmed, so the change would not be registered: run 'ha-manager crm-command"
+              + " arm-ha' first");
     }
     new TreeMap<>(seen.status().services())
         .forEach(
             (sid, record) ->
                 underWay(seen.self(), record)
                     .ifPresent(
-                        what -> against.add(sid + " " + what + ": wait until that is done")));
+                        what -> against.add(sid + " " + what + ": wait until that has finished")));
     for (Map.Entry<ServiceId, String> lock : new TreeMap<>(seen.locks()).entrySet()) {
       if (seen.status().services().containsKey(lock.getKey())) {
         against.add(
@@ -78,7 +77,7 @@ public final class Preconditions {
 
   private static Optional<String> what(ServiceState state) {
     return switch (state) {
-      case MIGRATE, RELOCATE, REQUEST_START_BALANCE -> Optional.of("is on its way between nodes");
+      case MIGRATE, RELOCATE, REQUEST_START_BALANCE -> Optional.of("is being migrated");
       case REQUEST_STOP -> Optional.of("is being stopped");
       case FENCE, RECOVERY -> Optional.of("is being recovered");
       case REQUEST_START, STARTED, STOPPED, FREEZE, ERROR -> Optional.empty();
@@ -91,31 +90,32 @@ public final class Preconditions {
     if (!seen.switchable().contains(seen.self())) {
       notes.add(
           seen.self()
-              + " has no fence device in /etc/pve/ha/fence.cfg: when it is lost, its guests wait"
-              + " for two minutes as before");
+              + " has no fence device in /etc/pve/ha/fence.cfg: if it fails, failover of its guests"
+              + " still takes two minutes");
     }
     if (seen.tokenMs() > TOKEN_QUICK_MS) {
       notes.add(
           String.format(
               Locale.ROOT,
-              "Corosync takes %.0f s to notice that a host is lost; 'token: 1000' in the section"
-                  + " 'totem' of /etc/pve/corosync.conf makes it less than 3 s. Change it while no"
-                  + " host is taken over ('quorate ha giveback'), since its links break for a"
-                  + " moment",
+              "Corosync takes %.0f s to detect a host failure; 'token: 1000' in the 'totem'"
+                  + " section of /etc/pve/corosync.conf reduces that to less than 3 s. Change it only"
+                  + " while no host runs Quorate's HA manager ('quorate ha giveback'), because the links"
+                  + " go down briefly",
               TOKENS_TO_NOTICE * seen.tokenMs() / 1_000));
     }
     List<NodeName> others =
         seen.foreign().stream().filter(node -> !node.equals(seen.self())).toList();
     if (!others.isEmpty()) {
       notes.add(
-          "Proxmox VE's HA manager still looks after "
+          "Proxmox VE's HA manager still manages "
               + String.join(", ", others.stream().map(NodeName::value).toList())
-              + ": take these over next, one after the other");
+              + ": take these nodes over next, one at a time");
     }
     if (seen.loneReturn() && !others.isEmpty()) {
       notes.add(
-          "until then one of them that comes back and sees the QDevice alone may start guests that"
-              + " still run elsewhere: switch it on only when the others are there");
+          "until then, one of these nodes that rejoins and reaches only the QDevice may start"
+              + " guests that are still running on another node: power it on only while the other"
+              + " nodes are online");
     }
     return notes;
   }

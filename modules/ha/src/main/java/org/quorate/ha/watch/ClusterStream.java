@@ -66,7 +66,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
       client.statusSet(key, value);
       return true;
     } catch (IOException away) {
-      LOG.debug("{} was not told: {}", key, away.getMessage());
+      LOG.debug("cannot publish {}: {}", key, away.getMessage());
       return false;
     }
   }
@@ -76,7 +76,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
     try {
       client.log(SYSLOG_NOTICE, "root@pam", "quorate-ha", line);
     } catch (IOException away) {
-      LOG.debug("not in the cluster's log: {}", away.getMessage());
+      LOG.debug("cannot write to the cluster log: {}", away.getMessage());
     }
   }
 
@@ -90,7 +90,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
     try {
       return client.statusGet(node, key);
     } catch (IOException away) {
-      LOG.debug("{} of {} is not known: {}", key, node, away.getMessage());
+      LOG.debug("cannot read {} of {}: {}", key, node, away.getMessage());
       return Optional.empty();
     }
   }
@@ -113,7 +113,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
     switch (event) {
       case ClusterEvent.Connected ignored -> listener.changed("");
       case ClusterEvent.Lost lost -> {
-        LOG.warn("the cluster file system is away: {}", lost.reason());
+        LOG.warn("the cluster file system is unavailable: {}", lost.reason());
         info = null;
         listener.membership();
       }

@@ -64,7 +64,7 @@ final class DecisionPublisher implements AutoCloseable {
             .ifPresent(earlier -> earlier.forEach(chronicle::add));
         own.forEach(chronicle::add);
       } catch (IOException away) {
-        LOG.debug("what was shown before is not known: {}", away.getMessage());
+        LOG.debug("cannot read the previously published HA history: {}", away.getMessage());
       }
     }
   }
@@ -90,7 +90,7 @@ final class DecisionPublisher implements AutoCloseable {
     try {
       client.statusSet(DecisionLogJson.KEY, DecisionLogJson.bytes(all));
     } catch (IOException away) {
-      LOG.debug("the past is not shown: {}", away.getMessage());
+      LOG.debug("cannot publish the HA history: {}", away.getMessage());
     }
   }
 

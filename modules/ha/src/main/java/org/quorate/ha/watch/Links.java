@@ -25,7 +25,7 @@ public final class Links implements AutoCloseable {
           .map(node -> node.reachable() ? LinkReachability.SOME : LinkReachability.NONE)
           .orElse(LinkReachability.UNKNOWN);
     } catch (CorosyncUnavailable away) {
-      LOG.debug("the links to node {} are not known: {}", nodeid, away.getMessage());
+      LOG.debug("cannot read the status of the links to node {}: {}", nodeid, away.getMessage());
       close();
       return LinkReachability.UNKNOWN;
     }

@@ -62,7 +62,8 @@ public final class Rounds implements AutoCloseable {
         if (closed) {
           return;
         }
-        LOG.error("{}: the round ended early; the next one begins anew", thread.getName(), failed);
+        LOG.error(
+            "{}: the round was aborted; the next round starts over", thread.getName(), failed);
       }
       try {
         long now = System.nanoTime();

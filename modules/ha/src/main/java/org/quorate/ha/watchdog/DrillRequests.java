@@ -66,12 +66,13 @@ public final class DrillRequests {
         long waitedMs = bootMs.getAsLong() - id;
         if (waitedMs > REQUEST_LIFETIME_MS && Files.deleteIfExists(request)) {
           throw new IOException(
-              "no watchdog drill: quorate-ha does not answer. See 'systemctl status quorate-ha'");
+              "cannot start the watchdog drill: quorate-ha does not respond. See 'systemctl status"
+                  + " quorate-ha'");
         }
         if (waitedMs > ANSWER_MS) {
           throw new IOException(
-              "quorate-ha took the request for a watchdog drill and has not answered: the node may"
-                  + " still be reset. See 'journalctl -u quorate-ha'");
+              "quorate-ha accepted the request for a watchdog drill but has not responded: the"
+                  + " node may still be reset. See 'journalctl -u quorate-ha'");
         }
         Thread.sleep(POLL);
       }
@@ -88,7 +89,7 @@ public final class DrillRequests {
       return Optional.empty();
     }
     if (!lines.get(1).equals(ARMED)) {
-      throw new IOException("no watchdog drill: " + lines.get(2));
+      throw new IOException("cannot start the watchdog drill: " + lines.get(2));
     }
     return Optional.of(new Armed(lines.get(2), Long.parseLong(lines.getLast())));
   }

@@ -204,18 +204,18 @@ public final class WatchdogKeeper implements AutoCloseable {
    */
   public synchronized void renewed(Holder holder, long beganMs) throws IOException {
     if (look() == Duty.OVER) {
-      throw new IOException("the watchdog is not fed any more: this node will be reset");
+      throw new IOException("the watchdog is no longer fed: this node will be reset");
     }
     Watchdog device = watchdog;
     if (drilling) {
       throw new IOException("a watchdog drill is running: this node will be reset");
     }
     if (device == null) {
-      throw new IOException("this node's lease is not known to the others yet");
+      throw new IOException("this node's lease has not been published to the other nodes yet");
     }
     WatchdogUse next = use.renewed(holder, beganMs);
     if (look(next).duty() == Duty.OVER) {
-      throw new IOException("the lock was refreshed too long ago to rely on it");
+      throw new IOException("the lock was not renewed in time");
     }
     if (held) {
       setKiller(next);
@@ -226,7 +226,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     use = next;
     write();
     if (news) {
-      LOG.info("{} relies on the watchdog {}", holder, device.driver());
+      LOG.info("{} armed the watchdog {}", holder, device.driver());
     }
   }
 
@@ -283,7 +283,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     if (use.armedBy(holder)) {
       use = use.released(holder);
       write();
-      LOG.info("{} needs the watchdog no more", holder);
+      LOG.info("{} released the watchdog", holder);
     }
     closeUnlessNeeded();
   }
@@ -300,7 +300,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     armed = false;
     disarm(device);
     if (fedOn) {
-      LOG.info("{} cannot be stopped: it is fed on, and nobody relies on it", device.driver());
+      LOG.info("cannot stop {}: it is still fed, although HA no longer needs it", device.driver());
     }
   }
 
@@ -395,7 +395,7 @@ public final class WatchdogKeeper implements AutoCloseable {
         }
       }
     } catch (IOException failed) {
-      LOG.error("the watchdog cannot be fed: {}", failed.getMessage());
+      LOG.error("cannot feed the watchdog: {}", failed.getMessage());
     }
   }
 
@@ -423,10 +423,10 @@ public final class WatchdogKeeper implements AutoCloseable {
     WatchdogSettings now = terms;
     if (use.over() && !was && now != null) {
       LOG.error(
-          "a lock could not be refreshed for {} s: the watchdog is not fed any more, this node will"
-              + " be reset{}",
+          "a lock could not be refreshed for {} s: the watchdog is no longer fed, this node"
+              + " will be reset{}",
           now.lease().feedMs() / 1_000,
-          mayBeSaved(now) ? " unless its HA guests are proven gone before" : "");
+          mayBeSaved(now) ? " unless all its HA guests are confirmed stopped first" : "");
     }
     return look.duty();
   }
@@ -448,7 +448,8 @@ public final class WatchdogKeeper implements AutoCloseable {
     if (stop != null && !stopping) {
       stopping = true;
       LOG.warn(
-          "this node's lock could not be refreshed: its HA guests are stopped before the host");
+          "this node's lock could not be refreshed: stopping its HA guests before the watchdog"
+              + " resets the host");
       Thread.ofPlatform().daemon().name("guest-stop").start(() -> stopGuests(stop));
     }
   }
@@ -463,7 +464,7 @@ public final class WatchdogKeeper implements AutoCloseable {
         }
       }
     } catch (IOException failed) {
-      LOG.error("the watchdog cannot be closed: {}", failed.getMessage());
+      LOG.error("cannot close the watchdog: {}", failed.getMessage());
     } catch (InterruptedException end) {
       Thread.currentThread().interrupt();
     } finally {
@@ -498,7 +499,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     }
     use = rest;
     write();
-    LOG.warn("no HA guest runs here any more: the watchdog is closed, the host stays up");
+    LOG.warn("no HA guest is running here any more: the watchdog is closed and the host stays up");
     closeUnlessNeeded();
     return true;
   }

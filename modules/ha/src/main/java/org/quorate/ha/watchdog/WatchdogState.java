@@ -27,7 +27,7 @@ public record WatchdogState(
       return "not in use";
     }
     if (over) {
-      return "not fed any more, this node will be reset, " + driver;
+      return "no longer fed, this node will be reset, " + driver;
     }
     if (!armed) {
       return "standby, " + driver;

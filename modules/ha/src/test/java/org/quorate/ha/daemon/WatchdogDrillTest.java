@@ -97,7 +97,7 @@ class WatchdogDrillTest implements WatchdogDrill.Daemon {
   void aRequestThatNobodyTookInTimeResetsNothingLater() throws IOException {
     AtomicLong nowMs = new AtomicLong(1_000);
     DrillRequests requests = new DrillRequests(directory, () -> nowMs.addAndGet(5_000));
-    assertThatThrownBy(requests::request).hasMessageContaining("does not answer");
+    assertThatThrownBy(requests::request).hasMessageContaining("does not respond");
     assertThat(requests.take()).isEmpty();
     Files.writeString(directory.resolve("ha-drill"), "1000\n");
     assertThat(requests.take()).isEmpty();

@@ -50,7 +50,7 @@ class ExplainerTest {
                 .guest(100, 1, 1)
                 .rules("node-affinity: fast\n\tresources vm:100\n\tnodes node3:2,node1\n"));
     assertThat(why.rules()).containsExactly("rule 'fast': preferably on node1,node3:2");
-    assertThat(why.because()).containsExactly("the rules leave only node3");
+    assertThat(why.because()).containsExactly("the rules allow only node3");
     assertThat(why.next())
         .containsExactly("it migrates to node3 in the master's next round, within 10 s");
     assertThat(why.nodes().getFirst().sentence()).isEqualTo("has a lower priority in rule 'fast'");
@@ -65,7 +65,7 @@ class ExplainerTest {
                 .guest(101, 2, 1)
                 .rules("resource-affinity: dbs\n\tresources vm:100,vm:101\n\taffinity negative\n"));
     assertThat(why.nodes().get(1).sentence())
-        .isEqualTo("has vm:101, which rule 'dbs' keeps apart from it");
+        .isEqualTo("runs vm:101, which rule 'dbs' keeps separate from it");
     assertThat(why.because()).containsExactly("it is on node1: no other node is eligible");
   }
 
@@ -77,7 +77,7 @@ class ExplainerTest {
             .record(100, ServiceRecord.of(ServiceState.FENCE, node(2), "u"))
             .state(2, NodeState.FENCE);
     Explanation why = why(cluster, Map.of(node(2), 30L));
-    assertThat(why.waitsFor()).singleElement().asString().contains("proof that node2 is off");
+    assertThat(why.waitsFor()).singleElement().asString().contains("node2 to be fenced");
     assertThat(why.next()).singleElement().asString().contains("at the latest in about 110 s");
     Explanation bare = why(cluster.withoutFenceDevices(), Map.of(node(2), 500L));
     assertThat(bare.waitsFor()).singleElement().asString().contains("has no verified fence device");
@@ -88,8 +88,8 @@ class ExplainerTest {
   void aGuestOfANodeThatWasLostWhileHaWasDisarmedWaitsForNoClock() {
     Cluster cluster = Cluster.of(3, 16).guest(100, 2, 1).state(2, NodeState.UNKNOWN).unguarded(2);
     Explanation why = why(cluster, Map.of(node(2), 500L));
-    assertThat(why.because()).anyMatch(line -> line.contains("lost while HA was disarmed"));
-    assertThat(why.waitsFor()).singleElement().asString().contains("its fence device is asked");
+    assertThat(why.because()).anyMatch(line -> line.contains("failed while HA was disarmed"));
+    assertThat(why.waitsFor()).singleElement().asString().contains("by its fence device");
     assertThat(why.next()).singleElement().asString().doesNotContain("due");
     Explanation bare = why(cluster.withoutFenceDevices(), Map.of(node(2), 500L));
     assertThat(bare.waitsFor()).singleElement().asString().contains("node2 to return");
@@ -162,11 +162,11 @@ class ExplainerTest {
                 .record(100, ServiceRecord.of(ServiceState.RECOVERY, node(2), "u"))
                 .state(2, NodeState.UNKNOWN)
                 .rules("node-affinity: home\n\tresources vm:100\n\tnodes node2\n\tstrict 1\n"));
-    assertThat(why.waitsFor()).containsExactly("a node that may take it: no one is eligible now");
+    assertThat(why.waitsFor()).containsExactly("an eligible node: there is none at the moment");
     assertThat(why.nodes())
         .extracting(NodeText.Line::sentence)
         .containsExactly(
-            "is not allowed by rule 'home'", "is not online", "is not allowed by rule 'home'");
+            "is not allowed by rule 'home'", "is offline", "is not allowed by rule 'home'");
   }
 
   @Test
@@ -182,8 +182,7 @@ class ExplainerTest {
     assertThat(why.because()).containsExactly("it could not be started on node1, node2");
     assertThat(why.next())
         .containsExactly(
-            "repair the cause, then 'ha-manager set vm:100 --state disabled', then '--state"
-                + " started'");
+            "fix the cause, then run 'ha-manager set vm:100 --state disabled', then '--state started'");
   }
 
   @Test
@@ -224,7 +223,7 @@ class ExplainerTest {
         .as("managed in name only")
         .singleElement()
         .asString()
-        .contains("there is no guest for it");
+        .contains("its guest does not exist");
     assertThat(
             Explainer.of(
                     Cluster.of(2, 1).now(),
@@ -257,17 +256,15 @@ class ExplainerTest {
         .containsExactly(
             "vm:101 to be ready (guest agent ping, since 12 s), at most 288 s more by start order"
                 + " 'web'",
-            "vm:101 is in state started on node2 and runs, but is not ready ('ha-manager why"
-                + " vm:101')");
+            "vm:101 is in state started on node2 and is running, but not ready ('ha-manager why vm:101')");
     assertThat(why.next()).singleElement().asString().contains("the LRM of node1 starts it");
     assertThat(why.rules())
-        .containsExactly(
-            "start order 'web': starts when vm:101 is ready (agent, after 300 s in any case)");
+        .containsExactly("start order 'web': starts when vm:101 is ready (agent, timeout 300 s)");
     Explanation other =
         Explainer.of(cluster.now(), vm(101), facts(true, Map.of(), List.of(), Optional.empty()));
     assertThat(other.rules())
         .containsExactly(
-            "start order 'web': vm:100 starts when it is ready (agent, after 300 s in any case)");
+            "start order 'web': vm:100 starts when it is ready (agent, timeout 300 s)");
   }
 
   @Test
@@ -287,14 +284,14 @@ class ExplainerTest {
     assertThat(probe(new ProbeText.Facts(check, Optional.of(silent), 2)))
         .containsExactly(
             "tcp:10.0.0.7:80: braked",
-            "3 strikes, 3 are too many, next look in 18 s",
-            "left alone: the network is broken",
+            "3 failed probes, 3 trigger recovery, next probe in 18 s",
+            "recovery suspended: the network is broken",
             "last failure 2 s ago: connection refused",
-            "restarted or relocated 2 times within the last hour; at 6 it is left alone");
+            "restarted or relocated 2 times within the last hour; automatic recovery is suspended at 6");
     assertThat(probe(new ProbeText.Facts(check, Optional.empty(), 0)))
         .singleElement()
         .asString()
-        .contains("no node looks at it");
+        .contains("not being probed");
   }
 
   @Test
@@ -302,8 +299,7 @@ class ExplainerTest {
     ServiceRecord starting = ServiceRecord.of(ServiceState.STARTED, node(1), "u");
     Cluster cluster = Cluster.of(2, 16).guest(100, 1, 1).record(100, starting);
     String sentence =
-        "the operation that has it locked (backup); if nothing works on it any more: 'qm unlock"
-            + " 100'";
+        "the operation that has it locked (backup); if no task is running for it, run 'qm unlock 100'";
     assertThat(locked(cluster, "backup").waitsFor()).contains(sentence);
     assertThat(locked(cluster, "suspended").waitsFor()).noneMatch(why -> why.contains("locked"));
     cluster.record(100, starting.withRunning(true));

@@ -89,7 +89,7 @@ class HaFilesTest {
       assertThat(tree.read("ha/x").orElseThrow()).hasSize(size);
     }
     tree.write("ha/x", "x".repeat((1 << 20) + 1));
-    assertThatThrownBy(() -> tree.read("ha/x")).hasMessageContaining("is over");
+    assertThatThrownBy(() -> tree.read("ha/x")).hasMessageContaining("is larger than");
   }
 
   @Test
@@ -103,7 +103,7 @@ class HaFilesTest {
     assertThat(resources.managed().get(VM).home()).isEqualTo(NODE1);
     assertThat(resources.homeless())
         .first()
-        .hasToString("ha/resources.cfg line 4: there is no guest for vm:101");
+        .hasToString("ha/resources.cfg line 4: the guest of vm:101 does not exist");
   }
 
   @Test
@@ -147,7 +147,7 @@ class HaFilesTest {
     assertThat(new HaFileNotices(files).read())
         .singleElement()
         .asString()
-        .contains("'watchdog_timeout' of 'ha' is not known and has no effect", "watchdog-timeout");
+        .contains("unknown option 'watchdog_timeout' of 'ha' is ignored", "watchdog-timeout");
     assertThat(new ProfileFiles(files).settings().leaseSeconds()).isEqualTo(20);
   }
 

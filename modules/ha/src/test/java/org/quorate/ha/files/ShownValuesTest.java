@@ -62,7 +62,7 @@ class ShownValuesTest {
             .guests()
             .getFirst();
     assertThat(shown.sentence(25))
-        .isEqualTo("suspect, 1 strike, next look in 15 s; last failure 5 s ago: no agent");
+        .isEqualTo("suspect, 1 failed probe, next probe in 15 s; last failure 5 s ago: no agent");
   }
 
   @Property(tries = 300)

@@ -101,7 +101,8 @@ class SituationFilesTest {
   void theSurvivorOfTwoNodesGoesOnWhereCorosyncLetsIt() throws IOException {
     corosync("two_node: 1", "alpha", "beta");
     assertThat(losingAlpha().restarts()).hasSize(2);
-    assertThat(Capacity.of(situation(), 2).sentence()).startsWith("any 1 node may be lost");
+    assertThat(Capacity.of(situation(), 2).sentence())
+        .startsWith("the cluster tolerates 1 node failure");
     corosync("", "alpha", "beta");
     Forecast without = losingAlpha();
     assertThat(without.quorate()).isFalse();

@@ -22,7 +22,7 @@ class CapacityTest {
   void moreNodesThanAskedForAreNotTried() {
     Capacity capacity = Capacity.of(Cluster.of(7, 64).guests(7, 7, 1).now(), 2);
     assertThat(capacity.sentence())
-        .isEqualTo("at least any 2 nodes may be lost with every HA guest running again");
+        .isEqualTo("the cluster tolerates at least 2 node failures with all HA guests recovered");
   }
 
   @Test
@@ -32,8 +32,8 @@ class CapacityTest {
     assertThat(capacity.exact()).isTrue();
     assertThat(capacity.sentence())
         .isEqualTo(
-            "any 1 node may be lost with every HA guest running again; without node1 and node2"
-                + " there is no quorum");
+            "the cluster tolerates 1 node failure with all HA guests recovered; without node1"
+                + " and node2 there is no quorum");
   }
 
   @Test
@@ -46,7 +46,7 @@ class CapacityTest {
     Capacity capacity = of(Cluster.of(3, 9).guests(3, 3, 6).now());
     assertThat(capacity.nodes()).isZero();
     assertThat(capacity.sentence())
-        .startsWith("no node may be lost with every HA guest running again; without node1, vm:100")
+        .startsWith("the cluster cannot tolerate a node failure; without node1, vm:100")
         .contains("not enough memory: it needs 6.0 GiB");
   }
 
@@ -55,7 +55,7 @@ class CapacityTest {
     Capacity capacity = of(Cluster.of(13, 64).guests(26, 13, 1).now());
     assertThat(capacity.nodes()).isEqualTo(6);
     assertThat(capacity.exact()).isFalse();
-    assertThat(capacity.sentence()).startsWith("it seems that any 6 nodes may be lost");
+    assertThat(capacity.sentence()).startsWith("the cluster probably tolerates 6 node failures");
   }
 
   @Test
@@ -70,7 +70,8 @@ class CapacityTest {
         .hasValueSatisfying(
             sentence ->
                 assertThat(sentence)
-                    .startsWith("with vm:200 running the cluster cannot lose the promised 1 node")
+                    .startsWith(
+                        "with vm:200 running, the cluster no longer tolerates the configured 1 node")
                     .endsWith("change 'absorb' of 'ha' in /etc/pve/quorate.cfg"));
   }
 

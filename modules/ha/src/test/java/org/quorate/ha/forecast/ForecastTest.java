@@ -187,7 +187,7 @@ class ForecastTest {
             Cluster.of(3, 16).guest(100, 2, 2).probes("probe: vm:100\n\tcheck agent\n\tgrace 60\n"),
             ForecastTimings.WATCHING);
     assertThat(ForecastText.of(ForecastData.of(forecast)))
-        .anyMatch(line -> line.matches(" +probed by agent: silence counts from 6\\d s on"));
+        .anyMatch(line -> line.matches(" +probed by agent: the grace period ends after 6\\d s"));
   }
 
   @Test
@@ -210,7 +210,7 @@ class ForecastTest {
             nodes(2),
             ForecastTimings.AT_ONCE);
     assertThat(forecast.stranded().getFirst().why())
-        .contains("no node may take it")
+        .contains("no node is eligible")
         .contains("node1 is not allowed by rule 'home'");
   }
 

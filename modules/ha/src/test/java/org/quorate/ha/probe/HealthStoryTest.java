@@ -23,7 +23,7 @@ class HealthStoryTest {
     ward.seconds(60);
     // looks at 45, 56 and 77: 10 s and 20 s after an answer, which comes a second after its look
     assertThat(ward.story)
-        .containsExactly("78 restart vm:1: tcp:10.0.0.1:80 did not answer 3 times in a row");
+        .containsExactly("78 restart vm:1: tcp:10.0.0.1:80 failed 3 times in a row");
   }
 
   @Test
@@ -62,11 +62,11 @@ class HealthStoryTest {
     assertThat(ward.story).hasSize(3);
     assertThat(ward.story.getLast())
         .endsWith(
-            "does not answer and is left alone: no restart is left and its max_relocate is 0: see"
-                + " to the guest");
+            "does not respond, and automatic recovery is suspended: its restart limit is reached"
+                + " and its max_relocate is 0: check the guest");
     ward.silent.clear();
     ward.seconds(120);
-    assertThat(ward.story.getLast()).endsWith("vm:1 answers again");
+    assertThat(ward.story.getLast()).endsWith("vm:1 responds again");
   }
 
   @Test
@@ -78,7 +78,7 @@ class HealthStoryTest {
         .hasSize(1)
         .first()
         .asString()
-        .contains("left alone: it never answered on this node");
+        .contains("suspended: it has never responded on this node");
   }
 
   @Test
@@ -114,7 +114,8 @@ class HealthStoryTest {
         .hasSize(3)
         .allMatch(
             line ->
-                line.endsWith("guests of this node are silent at once: see to the node's network"));
+                line.endsWith(
+                    "guests on this node stopped responding at the same time: check the node's network"));
     ward.silent.removeAll(List.of(vm(2), vm(3)));
     ward.seconds(140);
     assertThat(ward.story).anyMatch(line -> line.contains("restart vm:1"));
@@ -144,7 +145,7 @@ class HealthStoryTest {
     assertThat(ward.story)
         .singleElement()
         .asString()
-        .endsWith("it was restarted or relocated 6 times within an hour: see to the guest itself");
+        .endsWith("it was restarted or relocated 6 times within an hour: check the guest itself");
     ward.seconds(3_600);
     assertThat(ward.story).hasSizeGreaterThan(1);
     assertThat(ward.story.get(1)).contains("restart vm:1");

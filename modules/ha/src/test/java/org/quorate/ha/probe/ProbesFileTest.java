@@ -27,7 +27,7 @@ class ProbesFileTest {
       \tcomment the shop
 
       probe: vm:101
-      \tcheck agent
+      \thealth check: use agent
       \tdisable 1
 
       """;
@@ -64,25 +64,25 @@ class ProbesFileTest {
             \tcheck ping
 
             probe: vm:3
-            \tcheck agent
+            \thealth check: use agent
             \tstrikes 1
 
             probe: vm:4
             \tcheck delay:30
 
             probe: nobody
-            \tcheck agent
+            \thealth check: use agent
 
             watch: vm:5
-            \tcheck agent
+            \thealth check: use agent
 
             probe: vm:6
             \tcheck tcp:10.0.0.7:80
             """);
     assertThat(file.checks()).containsOnlyKeys(ServiceId.parse("vm:6"));
-    assertThat(file.problem("vm:1")).contains("it lacks 'check'; add it");
+    assertThat(file.problem("vm:1")).contains("option 'check' is missing; add it");
     assertThat(file.problem("vm:3")).contains("'strikes' is 1: give 2 to 20");
-    assertThat(file.problem("vm:5")).contains("'watch' is no type: use probe");
+    assertThat(file.problem("vm:5")).contains("unknown type 'watch': use probe");
     assertThat(file.problems())
         .hasSize(6)
         .allMatch(p -> p.toString().matches("ha/quorate-probes.cfg line [0-9]+: '.*"));
@@ -94,20 +94,23 @@ class ProbesFileTest {
     assertThat(ProbesFile.parse(PROBES).with(plain).text())
         .isEqualTo(
             PROBES
-                .replace("check http://10.0.0.7:8080/health", "check agent")
+                .replace("check http://10.0.0.7:8080/health", "health check: use agent")
                 .replace("interval 5", "interval 10")
                 .replace("\trestarts 2\n", "")
                 .replace("\tcomment the shop\n", ""));
     assertThat(ProbesFile.parse(PROBES).without(VM).checks()).doesNotContainKey(VM);
-    assertThat(ProbesFile.empty().with(plain).text()).isEqualTo("probe: vm:100\n\tcheck agent\n");
+    assertThat(ProbesFile.empty().with(plain).text())
+        .isEqualTo("probe: vm:100\n\thealth check: use agent\n");
   }
 
   @Test
   void aSecondProbeOfAGuestHasNoEffect() {
     ProbesFile file =
-        ProbesFile.parse("probe: 100\n\tcheck agent\n\nprobe: vm:100\n\tcheck agent\n");
+        ProbesFile.parse(
+            "probe: 100\n\thealth check: use agent\n\nprobe: vm:100\n\thealth check: use agent\n");
     assertThat(file.checks()).containsOnlyKeys(VM);
-    assertThat(file.problem("vm:100")).contains("vm:100 has a probe already: remove one of both");
+    assertThat(file.problem("vm:100"))
+        .contains("vm:100 already has a probe: remove one of the two");
   }
 
   @Test
@@ -137,7 +140,7 @@ class ProbesFileTest {
                 "probe: vm:100\n",
                 "probe: 100\n",
                 "probe: ct:7\n",
-                "\tcheck agent\n",
+                "\thealth check: use agent\n",
                 "\tcheck tcp:[::1]:80\n",
                 "\tcheck http://a/\n",
                 "\tcheck delay:5\n",

@@ -78,7 +78,7 @@ class ProfileChoiceTest {
     assertThat(ProfileChoice.of(settings("fast"), behind).lease())
         .isEqualTo(Lease.behindMultiplexer());
     ProfileChoice without = ProfileChoice.of(settings("fast,watchdog=none"), PURE);
-    assertThat(without.reason()).contains("no watchdog");
+    assertThat(without.reason()).contains("watchdog is disabled");
     assertThat(without.promiseMs()).isEmpty();
   }
 
@@ -108,7 +108,7 @@ class ProfileChoiceTest {
         new ProfileChoice.Facts(Optional.empty(), new RingFacts(true, 40_000), false, false, true);
     ProfileChoice choice = ProfileChoice.of(settings("fast"), facts);
     assertThat(choice.profile()).isEqualTo(Profile.COMPATIBLE);
-    assertThat(choice.reason()).contains("ring reforms too slowly");
+    assertThat(choice.reason()).contains("token timeout is too long");
   }
 
   @Test
@@ -116,7 +116,7 @@ class ProfileChoiceTest {
     ProfileChoice choice =
         ProfileChoice.of(settings("lease=60,watchdog-timeout=28"), ordinary(false));
     assertThat(choice.profile()).isEqualTo(Profile.COMPATIBLE);
-    assertThat(choice.reason()).isEqualTo("lease and watchdog-timeout are too long together");
+    assertThat(choice.reason()).isEqualTo("the sum of lease and watchdog-timeout is too large");
     assertThat(choice.lease().fitsTheLock()).isTrue();
   }
 
@@ -132,7 +132,9 @@ class ProfileChoiceTest {
   @Test
   void whatIsWrongIsNamed() {
     assertThatThrownBy(() -> settings("profile=quick"))
-        .hasMessage("'profile' of 'ha' in quorate.cfg is 'quick': give auto, compatible or fast");
+        .hasMessage(
+            "option 'profile' of 'ha' in quorate.cfg has the invalid value 'quick': use auto,"
+                + " compatible or fast");
     assertThatThrownBy(() -> settings("lease=5")).hasMessageContaining("10 to 60 seconds");
     assertThatThrownBy(() -> settings("watchdog=/etc/passwd")).hasMessageContaining("below /dev");
     assertThatThrownBy(() -> settings("guests-first=perhaps")).hasMessageContaining("0 or 1");

@@ -41,7 +41,7 @@ class ProbeTest {
   void anythingElseIsRefusedWithTheRemedy(String text) {
     assertThatThrownBy(() -> Probe.parse(text))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("give agent, tcp:HOST:PORT");
+        .hasMessageContaining("use agent, tcp:HOST:PORT");
   }
 
   @Test
@@ -55,7 +55,7 @@ class ProbeTest {
       Probe probe = Probe.parse(text);
       assertThat(Probe.parse(probe.text())).isEqualTo(probe);
     } catch (InvalidInput refused) {
-      assertThat(refused).hasMessageContaining("is no probe");
+      assertThat(refused).hasMessageContaining("is not a valid probe");
     }
   }
 }

@@ -201,7 +201,7 @@ class CompilationTest {
   void aFindingIsASentence() {
     rules.add(together("lonely", "vm:100"));
     assertThat(compile().dropped().getFirst().sentence())
-        .isEqualTo("rule 'lonely' has no effect: it names fewer than two resources; add another");
+        .isEqualTo("rule 'lonely' has no effect: it lists fewer than two resources; add another");
   }
 
   private Compilation compile() {

@@ -46,7 +46,8 @@ class LegacyGroupsTest {
   void aBadGroupIsNamedAndTheOthersHold() {
     assertThat(file.groups().keySet()).containsExactly("fast", "licensed", "unused");
     assertThat(file.problems())
-        .hasToString("[ha/groups.cfg line 13: 'broken' has no effect: it lacks 'nodes'; add it]");
+        .hasToString(
+            "[ha/groups.cfg line 13: 'broken' has no effect: option 'nodes' is missing; add it]");
   }
 
   @Test

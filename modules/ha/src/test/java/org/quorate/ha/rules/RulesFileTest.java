@@ -85,19 +85,19 @@ class RulesFileTest {
     assertThat(file.problems())
         .extracting(FileNotice::toString)
         .containsExactly(
-            "ha/rules.cfg line 1: 'no-nodes' has no effect: it lacks 'nodes'; add it",
+            "ha/rules.cfg line 1: 'no-nodes' has no effect: option 'nodes' is missing; add it",
             "ha/rules.cfg line 4: 'bad-node' has no effect: 'node1:high' is not a node with a"
                 + " priority: use NODE or NODE:NUMBER",
             "ha/rules.cfg line 8: 'bad-word' has no effect: 'neutral' is not an affinity:"
                 + " use positive or negative",
             "ha/rules.cfg line 12: 'bare-number' has no effect: '100' is not a resource:"
                 + " use vm:ID or ct:ID",
-            "ha/rules.cfg line 16: 'newer-than-us' has no effect: 'start-order' is not a type of"
-                + " rule: use node-affinity or resource-affinity",
-            "ha/rules.cfg line 19: '1st' has no effect: '1st' is not a name: use a letter, then"
-                + " letters, digits, '-' and '_'");
+            "ha/rules.cfg line 16: 'newer-than-us' has no effect: 'start-order' is not a rule"
+                + " type: use node-affinity or resource-affinity",
+            "ha/rules.cfg line 19: '1st' has no effect: '1st' is not a valid name: use a letter,"
+                + " then letters, digits, '-' and '_'");
     assertThat(file.section("bad-word")).isPresent();
-    assertThat(file.problem("no-nodes")).contains("it lacks 'nodes'; add it");
+    assertThat(file.problem("no-nodes")).contains("option 'nodes' is missing; add it");
     assertThat(file.problem("good")).isEmpty();
   }
 

@@ -164,7 +164,9 @@ class UsageTest {
     assertThat(odd.effectiveMode()).isEqualTo(SchedulerMode.BASIC);
     assertThatThrownBy(() -> SchedulerSettings.of(Map.of("ha-auto-rebalance-margin", "some")))
         .isInstanceOf(InvalidInput.class)
-        .hasMessage("'ha-auto-rebalance-margin' of 'crs' in datacenter.cfg is 'some'; correct it");
+        .hasMessage(
+            "option 'ha-auto-rebalance-margin' of 'crs' in datacenter.cfg has the invalid value"
+                + " 'some'; correct it");
   }
 
   private static Occupancy at(ServiceState state, NodeName node) {

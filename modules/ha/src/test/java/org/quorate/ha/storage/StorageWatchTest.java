@@ -86,9 +86,9 @@ class StorageWatchTest {
         .containsExactly(
             new Command.Tell(
                 SID,
-                "runs where its node "
+                "is running, but its node "
                     + LACK
-                    + ": no other node may take it, so it waits for the storage"));
+                    + ": no other node is eligible, so it waits for the storage"));
   }
 
   @Test

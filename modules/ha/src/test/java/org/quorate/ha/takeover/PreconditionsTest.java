@@ -54,7 +54,7 @@ class PreconditionsTest {
     assertThat(Preconditions.notes(withDevice(List.of(SELF)))).isEmpty();
     assertThat(Preconditions.notes(withDevice(List.of(SELF, new NodeName("pve2")))))
         .hasSize(2)
-        .anyMatch(note -> note.contains("sees the QDevice alone"));
+        .anyMatch(note -> note.contains("reaches only the QDevice"));
   }
 
   private static HostFacts withDevice(List<NodeName> foreign) {
@@ -78,11 +78,11 @@ class PreconditionsTest {
         .anyMatch(why -> why.contains("Proxmox VE 6.4.1"))
         .anyMatch(why -> why.contains("systemctl start watchdog-mux"));
     assertThat(Preconditions.againstTakeover(seen("9.0.3", false, true, "", "")))
-        .containsExactly("this node has no quorum: 'pvecm status' shows who is missing");
+        .containsExactly("this node has no quorum: 'pvecm status' shows which nodes are missing");
     assertThat(
             Preconditions.againstTakeover(seen("9.0.3", true, true, service("migrate"), "migrate")))
         .containsExactly(
-            "vm:100 is on its way between nodes: wait until that is done",
+            "vm:100 is being migrated: wait until that has finished",
             "vm:100 is locked (migrate): wait for its task, or 'qm unlock 100' if there is none");
     String disarmed =
         service("started")

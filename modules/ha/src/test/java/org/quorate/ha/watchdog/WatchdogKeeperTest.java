@@ -131,7 +131,8 @@ class WatchdogKeeperTest {
 
   @Test
   void nobodyReliesOnALeaseTheOthersDoNotKnow() {
-    assertThatThrownBy(() -> renew(Holder.LRM)).hasMessageContaining("not known to the others");
+    assertThatThrownBy(() -> renew(Holder.LRM))
+        .hasMessageContaining("not been published to the other nodes");
     assertThat(armed).isFalse();
   }
 
@@ -155,7 +156,7 @@ class WatchdogKeeperTest {
     assertThatThrownBy(() -> renew(Holder.LRM)).hasMessageContaining("will be reset");
     keeper.release(Holder.LRM);
     assertThat(armed).isTrue();
-    assertThat(keeper.state().text()).startsWith("not fed any more");
+    assertThat(keeper.state().text()).startsWith("no longer fed");
   }
 
   @Test

@@ -57,7 +57,7 @@ public record CephConfig(List<String> lines) {
   /** The same with that value; a section that there is not is added at the end. */
   public CephConfig with(String section, String key, String value) {
     if (value.chars().anyMatch(Character::isISOControl)) {
-      throw new InvalidInput("'" + Quoted.of(value) + "' cannot stand in ceph.conf");
+      throw new InvalidInput("'" + Quoted.of(value) + "' is not a valid value in ceph.conf");
     }
     String entry = "\t" + key + " = " + value;
     List<Integer> places = places(section, key);

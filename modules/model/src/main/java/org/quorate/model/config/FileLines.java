@@ -84,7 +84,7 @@ final class FileLines {
       at = line.to() + line.end().length() * encoding.width;
     } while (!lines.getLast().end().isEmpty());
     if (foreign > 0) {
-      String others = foreign == 1 ? "" : ", like " + (foreign - 1) + " more below";
+      String others = foreign == 1 ? "" : ", as were " + (foreign - 1) + " more lines below";
       notices.add(
           new LineNotice(
               firstForeign,

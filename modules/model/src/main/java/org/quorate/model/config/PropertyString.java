@@ -59,7 +59,7 @@ public final class PropertyString {
               ? new Part(defaultKey, part.strip(), true)
               : new Part(key, part.substring(equals + 1).strip(), false);
       if (result.get(read.key()).isPresent()) {
-        throw new InvalidInput("'" + Quoted.of(text) + "' gives '" + read.key() + "' twice");
+        throw new InvalidInput("'" + Quoted.of(text) + "' sets '" + read.key() + "' twice");
       }
       result = result.adding(read);
     }
@@ -106,11 +106,15 @@ public final class PropertyString {
    */
   public PropertyString with(String key, String value) {
     if (!KEY.matcher(key).matches()) {
-      throw new InvalidInput("'" + Quoted.of(key) + "' cannot be a key in a property string");
+      throw new InvalidInput("'" + Quoted.of(key) + "' is not a valid key in a property string");
     }
     if (value.isBlank() || value.indexOf(',') >= 0) {
       throw new InvalidInput(
-          "'" + Quoted.of(value) + "' cannot be the value of '" + key + "': no comma, not empty");
+          "'"
+              + Quoted.of(value)
+              + "' is not a valid value for '"
+              + key
+              + "': it must not be empty or contain a comma");
     }
     List<Part> changed = new ArrayList<>(parts);
     for (int i = 0; i < changed.size(); i++) {
@@ -137,7 +141,7 @@ public final class PropertyString {
 
   private static Part checked(Part part) {
     if (part.value().chars().anyMatch(Character::isISOControl)) {
-      throw new InvalidInput("'" + Quoted.of(part.toString()) + "' holds a control character");
+      throw new InvalidInput("'" + Quoted.of(part.toString()) + "' contains a control character");
     }
     boolean readsAsKey =
         part.bare()

@@ -64,7 +64,7 @@ public final class Section {
   public static Section of(String type, String id) {
     if (!TYPE.matcher(type).matches() || !ID.matcher(id).matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(type + ": " + id) + "' cannot head a section: use 'type: id'");
+          "'" + Quoted.of(type + ": " + id) + "' is not a valid section header: use 'type: id'");
     }
     return new Section(0, type, id, type + ": " + id, List.of());
   }
@@ -140,7 +140,9 @@ public final class Section {
         || text.isEmpty()
         || text.chars().anyMatch(Character::isISOControl)) {
       throw new InvalidInput(
-          "'" + Quoted.of(key + " " + value) + "' cannot be a property: use one line 'key value'");
+          "'"
+              + Quoted.of(key + " " + value)
+              + "' is not a valid property: use one line 'key value'");
     }
     Line written = new Line("\t" + key + " " + text, key, text);
     List<Line> changed = new ArrayList<>();

@@ -74,7 +74,7 @@ final class SectionReader {
       skip(raw, number, "'" + Quoted.line(text) + "' is not a section header 'type: id'");
       skipping = true;
     } else if (!ids.add(header.id())) {
-      skip(raw, number, "section '" + Quoted.of(header.id()) + "' is there a second time");
+      skip(raw, number, "section '" + Quoted.of(header.id()) + "' is defined twice");
       skipping = true;
     } else {
       open = new Open(number, header.type(), header.id(), raw, new ArrayList<>(), new HashSet<>());
@@ -90,7 +90,7 @@ final class SectionReader {
       skip(
           raw,
           number,
-          "'" + Quoted.line(text) + "' stands outside a section, which a blank line ends");
+          "'" + Quoted.line(text) + "' is outside a section (a blank line ends a section)");
     } else if (key == null) {
       skip(raw, number, "'" + Quoted.line(text) + "' is not a property 'key value'");
     } else if (!open.keys().add(key)) {

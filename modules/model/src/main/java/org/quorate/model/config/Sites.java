@@ -74,13 +74,20 @@ public final class Sites {
       }
     }
     if (nodes.isEmpty()) {
-      throw new InvalidInput("it has no 'nodes'");
+      throw new InvalidInput("option 'nodes' is missing");
     }
     for (NodeName node : nodes) {
       String other = siteOf.putIfAbsent(node, site);
       if (other != null && !other.equals(site)) {
         problems.add(
-            section.notice(PATH, node + " is at site '" + other + "' and not at '" + site + "'"));
+            section.notice(
+                PATH,
+                node
+                    + " already belongs to site '"
+                    + other
+                    + "' and cannot also be in '"
+                    + site
+                    + "'"));
       }
     }
   }
@@ -88,7 +95,9 @@ public final class Sites {
   private static String checked(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(name) + "' is no name: use a letter, then letters, digits, - and _");
+          "'"
+              + Quoted.of(name)
+              + "' is not a valid name: use a letter, then letters, digits, - and _");
     }
     return name;
   }
@@ -128,16 +137,19 @@ public final class Sites {
    */
   public Sites with(String site, Collection<NodeName> nodes) {
     if (nodes.isEmpty()) {
-      throw new InvalidInput("site '" + Quoted.of(site) + "' needs a node");
+      throw new InvalidInput("site '" + Quoted.of(site) + "' needs at least one node");
     }
     for (NodeName node : nodes) {
       String other = siteOf.get(node);
       if (other != null && !other.equals(site)) {
         throw new InvalidInput(
-            node + " is at site '" + other + "': take it out there first, or remove that site");
+            node
+                + " already belongs to site '"
+                + other
+                + "': remove it from that site first, or remove the site");
       }
       if (node.value().equals(site)) {
-        throw new InvalidInput("a site cannot have the name of its node '" + node + "'");
+        throw new InvalidInput("a site cannot have the same name as its node '" + node + "'");
       }
     }
     List<String> names = new TreeSet<>(nodes).stream().map(NodeName::value).toList();

@@ -81,7 +81,7 @@ public final class SystemCalls implements DeviceCalls {
               CLOCK.invokeExact(
                   arena.allocate(Linker.Option.captureStateLayout()), CLOCK_BOOTTIME, time);
       if (done != 0) {
-        throw new IllegalStateException("this kernel has no clock since boot");
+        throw new IllegalStateException("this kernel does not support CLOCK_BOOTTIME");
       }
       return time.getAtIndex(JAVA_LONG, 0) * 1_000 + time.getAtIndex(JAVA_LONG, 1) / 1_000_000;
     } catch (Throwable t) {
@@ -230,6 +230,6 @@ public final class SystemCalls implements DeviceCalls {
   }
 
   public static IllegalStateException impossible(Throwable t) {
-    return new IllegalStateException("a system call could not be made", t);
+    return new IllegalStateException("cannot invoke a system call", t);
   }
 }

@@ -60,7 +60,7 @@ public final class LocalSocket {
       return channel;
     } catch (TimeoutException hangs) {
       throw new IOException(
-          "'" + socket + "' took no connection within " + limit.toMillis() + " ms", hangs);
+          "connection to '" + socket + "' timed out after " + limit.toMillis() + " ms", hangs);
     } catch (ExecutionException failed) {
       throw failed.getCause() instanceof IOException refused
           ? refused

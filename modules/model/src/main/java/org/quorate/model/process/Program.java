@@ -42,7 +42,7 @@ public final class Program {
     private static final long serialVersionUID = 1L;
 
     private TimedOut(String program, Duration limit) {
-      super("'%s' did not end within %d s".formatted(Quoted.of(program), limit.toSeconds()));
+      super("'%s' timed out after %d s".formatted(Quoted.of(program), limit.toSeconds()));
     }
   }
 

@@ -25,7 +25,7 @@ public record ReplicaState(NodeName node, long seconds, long sequence, List<Gap>
     REPLACED("was replaced, restored or rolled back after the last sync", true),
     RESIZED("was resized after the last sync", true),
     EXCLUDED("has replicate=0", false),
-    HOST_DEVICE("is a device of the host", false),
+    HOST_DEVICE("is a host device", false),
     MEMORY("holds hibernation state, which is not replicated", false);
 
     private final String text;

@@ -62,9 +62,9 @@ public record ReplicationJob(
               + section.id()
               + "' has type '"
               + Quoted.of(section.type())
-              + "': there is only '"
+              + "': only '"
               + TYPE
-              + "'");
+              + "' is supported");
     }
     return new ReplicationJob(
         VmId.parse(id.group(1)),
@@ -85,7 +85,9 @@ public record ReplicationJob(
     Matcher id = ID.matcher(text);
     if (!id.matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(text) + "' is no replication job: use GUEST-NUMBER, for example 100-0");
+          "'"
+              + Quoted.of(text)
+              + "' is not a valid replication job ID: use GUEST-NUMBER, for example 100-0");
     }
     return id;
   }
@@ -101,7 +103,7 @@ public record ReplicationJob(
 
   private static long bytes(String rate) {
     if (!RATE.matcher(rate).matches()) {
-      throw new InvalidInput("rate '" + Quoted.of(rate) + "' is no number of MB/s");
+      throw new InvalidInput("rate '" + Quoted.of(rate) + "' is not a number in MB/s");
     }
     return (long) (Double.parseDouble(rate) * MIB);
   }

@@ -75,7 +75,7 @@ public final class ServiceManager {
       byte[] text = message.getBytes(StandardCharsets.UTF_8);
       return send(address, arena.allocateFrom(JAVA_BYTE, text));
     } catch (Throwable impossible) {
-      throw new IllegalStateException("a system call could not be made", impossible);
+      throw new IllegalStateException("cannot invoke a system call", impossible);
     }
   }
 

@@ -47,7 +47,7 @@ public final class HostTrust {
         }
       }
       if (number == 0) {
-        throw new IOException("'" + authorities + "' has no certificates");
+        throw new IOException("'" + authorities + "' contains no certificates");
       }
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -81,7 +81,7 @@ public final class HostTrust {
       return List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
     } catch (CertificateException malformed) {
       throw new IOException(
-          "'" + file + "' has no certificate: " + malformed.getMessage(), malformed);
+          "'" + file + "' contains no valid certificate: " + malformed.getMessage(), malformed);
     }
   }
 }

@@ -25,7 +25,7 @@ public final class UnverifiedTls {
       context.init(own, new TrustManager[] {new Anyone()}, null);
       return context;
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("this JDK has no TLS", impossible);
+      throw new IllegalStateException("this JDK does not support TLS", impossible);
     }
   }
 

@@ -72,7 +72,8 @@ public final class FileReserve {
 
   private static Refused full(String path) {
     return new Refused(
-        "/etc/pve/%s would exceed %d KiB, and the rest is reserved for administrators: ask one to remove unused entries"
+        ("/etc/pve/%s would exceed %d KiB, and the remaining space is reserved for"
+                + " administrators: ask an administrator to remove unused entries")
             .formatted(path, MAX_SELF_SERVICE_KIB));
   }
 }

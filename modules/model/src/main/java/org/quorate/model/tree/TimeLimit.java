@@ -36,10 +36,10 @@ final class TimeLimit implements AutoCloseable {
    */
   <T> T call(String what, Callable<T> access) throws IOException {
     if (threads.isShutdown()) {
-      throw new IOException(what + ": this daemon ends");
+      throw new IOException(what + ": the daemon is shutting down");
     }
     if (!free.tryAcquire()) {
-      throw new IOException(what + ": " + HANGING_MAX + " earlier accesses still hang");
+      throw new IOException(what + ": " + HANGING_MAX + " earlier requests are still blocked");
     }
     Callable<T> onBehalf = ChangeAuthor.inherited(access);
     CompletableFuture<T> result =
@@ -61,7 +61,7 @@ final class TimeLimit implements AutoCloseable {
     try {
       return result.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
-      throw new IOException(what + ": no end within " + limit.toMillis() + " ms", late);
+      throw new IOException(what + ": timed out after " + limit.toMillis() + " ms", late);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw new IOException(what + ": interrupted", stop);

@@ -89,14 +89,14 @@ public final class Tree implements AutoCloseable {
     ByteBuffer buffer = ByteBuffer.allocate(FILE_MAX + 1);
     while (file.read(buffer) >= REQUEST_MAX) {
       if (!buffer.hasRemaining()) {
-        throw new InvalidInput(path + " is over " + FILE_MAX + " bytes");
+        throw new InvalidInput(path + " is larger than " + FILE_MAX + " bytes");
       }
     }
     return Arrays.copyOf(buffer.array(), buffer.position());
   }
 
   public boolean exists(String path) throws IOException {
-    return limit.call("looking for " + path, () -> Files.exists(root.resolve(path)));
+    return limit.call("checking " + path, () -> Files.exists(root.resolve(path)));
   }
 
   /** Names in a directory, ascending; empty when there is no such directory. */
@@ -146,7 +146,7 @@ public final class Tree implements AutoCloseable {
   /** Makes sure there is such a directory, parents included. */
   public void directories(String path) throws IOException {
     limit.call(
-        "making " + path,
+        "creating " + path,
         () -> {
           Path directory = root.resolve(path);
           return Files.isDirectory(directory) ? directory : Files.createDirectories(directory);
@@ -156,7 +156,7 @@ public final class Tree implements AutoCloseable {
   /** Creates a directory; false when it is there already. */
   public boolean makeDirectory(String path) throws IOException {
     return limit.call(
-        "making " + path,
+        "creating " + path,
         () -> {
           try {
             Files.createDirectory(root.resolve(path));

@@ -81,11 +81,11 @@ class SectionConfigTest {
     assertThat(config.problems())
         .extracting(LineNotice::toString)
         .containsExactly(
-            "line 1: 'stray 1' stands outside a section, which a blank line ends",
+            "line 1: 'stray 1' is outside a section (a blank line ends a section)",
             "line 2: 'dir local' is not a section header 'type: id'",
             "line 6: 'state' of '100' is given twice",
             "line 7: '!? 1' is not a property 'key value'",
-            "line 8: section '100' is there a second time");
+            "line 8: section '100' is defined twice");
     assertThat(config.section("100").orElseThrow().get("state")).contains("started");
     assertThat(config.section("101")).isPresent();
   }

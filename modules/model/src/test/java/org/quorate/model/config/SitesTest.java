@@ -33,8 +33,11 @@ class SitesTest {
     assertThat(sites.problems())
         .map(FileNotice::toString)
         .satisfiesExactly(
-            twice -> assertThat(twice).contains("node1 is at site 'east' and not at 'west'"),
-            empty -> assertThat(empty).contains("'nowhere' has no effect: it has no 'nodes'"),
+            twice ->
+                assertThat(twice)
+                    .contains("node1 already belongs to site 'east' and cannot also be in 'west'"),
+            empty ->
+                assertThat(empty).contains("'nowhere' has no effect: option 'nodes' is missing"),
             type -> assertThat(type).contains("'north' has no effect: its type is not site"));
   }
 

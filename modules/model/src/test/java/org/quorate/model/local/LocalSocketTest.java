@@ -36,7 +36,7 @@ class LocalSocketTest {
                 }
               })
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("took no connection within 200 ms");
+          .hasMessageContaining("timed out after 200 ms");
       assertThat(clients).as("the queue holds some").isNotEmpty();
 
       CompletableFuture<SocketChannel> late = new CompletableFuture<>();

@@ -56,7 +56,7 @@ class ProgramTest {
   void whatDoesNotEndInTimeIsEndedAndNamed() {
     assertThatThrownBy(() -> Program.run(List.of("sleep", "60"), Duration.ofMillis(50)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("'sleep' did not end within");
+        .hasMessageContaining("'sleep' timed out after");
   }
 
   @Test

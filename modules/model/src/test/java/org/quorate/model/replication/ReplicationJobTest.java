@@ -52,7 +52,7 @@ class ReplicationJobTest {
     assertThatThrownBy(() -> ReplicationJob.of(aimed.with("rate", "fast")))
         .hasMessageContaining("MB/s");
     assertThatThrownBy(() -> ReplicationJob.of(aimed.with("schedule", "soon")))
-        .hasMessageContaining("no schedule");
+        .hasMessageContaining("not a valid schedule");
     assertThatThrownBy(() -> ReplicationJob.of(aimed.with("remove_job", "now")))
         .hasMessageContaining("'local' or 'full'");
   }

@@ -13,9 +13,10 @@ class TimeLimitTest {
     try (TimeLimit limit = new TimeLimit(Duration.ofMillis(50))) {
       for (int i = 0; i < 16; i++) {
         assertThatThrownBy(() -> limit.call("x", () -> never.getCount() == 1 && wait(never)))
-            .hasMessageContaining("no end within 50 ms");
+            .hasMessageContaining("timed out after 50 ms");
       }
-      assertThatThrownBy(() -> limit.call("x", () -> true)).hasMessageContaining("still hang");
+      assertThatThrownBy(() -> limit.call("x", () -> true))
+          .hasMessageContaining("are still blocked");
       never.countDown();
     }
   }

@@ -194,10 +194,10 @@ final class ArchiveReader implements Closeable {
 
   private InvalidInput foreign() {
     return new InvalidInput(
-        "'"
+        "cannot read backup '"
             + path.getFileName()
-            + "' is not a backup that can be read here: its beginning is damaged, or it has another"
-            + " format. Restore archives of Proxmox VE's vzdump (.vma) on one of its nodes");
+            + "': its header is damaged, or its format is not supported. Restore Proxmox VE vzdump"
+            + " archives (.vma) on a Proxmox VE node");
   }
 
   @Override

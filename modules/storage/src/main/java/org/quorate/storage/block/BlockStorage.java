@@ -336,9 +336,8 @@ public final class BlockStorage implements ImageStorage {
       throw new InvalidInput(
           "storage '"
               + definition.id()
-              + "' holds block devices, which are raw: leave format="
-              + format.word()
-              + " out");
+              + "' supports only raw block devices: omit format="
+              + format.word());
     }
   }
 
@@ -346,7 +345,7 @@ public final class BlockStorage implements ImageStorage {
     Matcher volumes = VOLUME.matcher(volume.name());
     if (!volumes.matches()) {
       throw new InvalidInput(
-          "volume '" + volume + "' cannot be on a storage of block devices: use vm-ID-disk-N");
+          "'" + volume + "' is not a valid volume name for a block storage: use vm-ID-disk-N");
     }
     return volumes.group(1);
   }

@@ -157,7 +157,8 @@ final class LvmPool implements Pool {
     try {
       deactivate(name); // lvcreate needs it active to wipe signatures
     } catch (IOException stillActive) {
-      LOG.warn("new volume '{}' stays active: {}", group.qualified(name), stillActive.getMessage());
+      LOG.warn(
+          "cannot deactivate new volume '{}': {}", group.qualified(name), stillActive.getMessage());
     }
   }
 
@@ -330,7 +331,9 @@ final class LvmPool implements Pool {
         group.exclusion().ifFree(this::disableAutoactivation);
       } catch (IOException later) {
         LOG.warn(
-            "autoactivation stays on in volume group '{}': {}", group.name(), later.getMessage());
+            "cannot disable autoactivation in volume group '{}': {}",
+            group.name(),
+            later.getMessage());
       }
     }
   }

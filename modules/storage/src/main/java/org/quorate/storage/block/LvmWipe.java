@@ -88,8 +88,8 @@ record LvmWipe(VolumeGroup group, NodeName node) {
       throw new InterruptedIOException("zeroing '" + group.qualified(name) + "' was interrupted");
     } catch (IOException failed) {
       throw new IOException(
-          ("cannot zero and remove '%s': %s. It keeps its space; node '%s' tries again when"
-                  + " quorate-api starts")
+          ("cannot zero and remove '%s': %s. Its space stays allocated; node '%s' tries again"
+                  + " when quorate-api starts")
               .formatted(group.qualified(name), failed.getMessage(), node),
           failed);
     } finally {

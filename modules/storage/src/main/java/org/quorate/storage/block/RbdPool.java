@@ -68,9 +68,9 @@ final class RbdPool implements Pool {
                       + definition.id()
                       + "': '"
                       + Quoted.of(text)
-                      + "' cannot be used as its "
+                      + "' is not a valid "
                       + key
-                      + ": letters, digits and '._+-' can");
+                      + ": use letters, digits and '._+-'");
             });
     return name;
   }
@@ -107,7 +107,7 @@ final class RbdPool implements Pool {
     try {
       return JSON.readTree(text);
     } catch (JacksonException malformed) {
-      throw new IOException("Ceph answered '" + Quoted.of(text) + "', which is no JSON", malformed);
+      throw new IOException("Ceph returned invalid JSON: '" + Quoted.of(text) + "'", malformed);
     }
   }
 
@@ -254,7 +254,7 @@ final class RbdPool implements Pool {
   @Override
   public Path device(String name) {
     throw new InvalidInput(
-        "'" + name + "' is an image of Ceph's, which only QEMU and its programs open");
+        "'" + name + "' is an RBD image, which only QEMU and its tools can open");
   }
 
   @Override
@@ -285,6 +285,6 @@ final class RbdPool implements Pool {
         return new Storage.Space(used + available, used, available);
       }
     }
-    throw new IOException("Ceph has no pool '" + wanted + "': 'ceph osd pool ls' names them");
+    throw new IOException("Ceph pool '" + wanted + "' does not exist: see 'ceph osd pool ls'");
   }
 }

@@ -104,12 +104,12 @@ record ZfsChanges(ProgramRunner programs, String volume) implements VolumeChange
           parts.set((int) (from / PART_BYTES), (int) Math.ceilDiv(to, PART_BYTES));
         }
       } else if (line.matches("(WRITE\\w*|FREE|REDACT) (?!object = 2 ).*")) { // 2 holds its size
-        throw new IOException("zstream tells of '" + Quoted.of(line) + "'");
+        throw new IOException("unexpected zstream output '" + Quoted.of(line) + "'");
       }
       whole |= line.startsWith("END checksum");
     }
     if (!whole) {
-      throw new IOException("ZFS did not tell of all changes");
+      throw new IOException("ZFS returned an incomplete list of changes");
     }
     return parts;
   }

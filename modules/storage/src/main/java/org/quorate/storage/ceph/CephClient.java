@@ -76,8 +76,8 @@ public record CephClient(Path config, String user) {
     return new InvalidInput(
         "storage '"
             + storage.id()
-            + "' does not say where its Ceph is, and this cluster has none: name the monitors"
-            + " with 'pvesm set "
+            + "' has no monitor addresses, and Ceph is not set up on this cluster: set them with"
+            + " 'pvesm set "
             + storage.id()
             + " --monhost ADDRESS,ADDRESS'");
   }

@@ -54,7 +54,7 @@ public final class StorageEditor {
     Section section = changed(type, Section.of(type.name(), id.value()), settings);
     for (String key : type.needed()) {
       if (section.get(key).isEmpty()) {
-        throw Refused.parameter(key, "a storage of type '" + type.name() + "' needs it");
+        throw Refused.parameter(key, "required for storage type '" + type.name() + "'");
       }
     }
     if (section.get("content").isEmpty()) {
@@ -115,11 +115,12 @@ public final class StorageEditor {
   private void storeSecrets(Settings settings, StorageDefinition storage) throws IOException {
     if (settings.password().isPresent()) {
       if (!storage.type().equals("cifs") || storage.option("username").isEmpty()) {
-        throw Refused.parameter("password", "It goes with a 'username' of type cifs.");
+        throw Refused.parameter(
+            "password", "A password requires storage type cifs and a 'username'.");
       }
       String password = settings.password().get().reveal();
       if (password.chars().anyMatch(Character::isISOControl)) {
-        throw Refused.parameter("password", "It has to be one line.");
+        throw Refused.parameter("password", "The value must be a single line.");
       }
       file.password(storage.id(), storage.option("username").get(), password);
     }
@@ -128,7 +129,9 @@ public final class StorageEditor {
           switch (storage.type()) {
             case "rbd" -> ".keyring";
             case "cephfs" -> ".secret";
-            default -> throw Refused.parameter("keyring", "It goes with rbd and cephfs.");
+            default ->
+                throw Refused.parameter(
+                    "keyring", "This option requires storage type rbd or cephfs.");
           };
       file.cephKey(storage.id(), ending, settings.keyring().get().reveal());
     }
@@ -156,7 +159,8 @@ public final class StorageEditor {
                               .with("path", storage.path()));
           for (String key : delete) {
             if (type.needed().contains(key) || StorageType.isFixed(key)) {
-              throw Refused.parameter("delete", "'" + key + "' says which storage it is.");
+              throw Refused.parameter(
+                  "delete", "'" + key + "' is a required or fixed property and cannot be deleted.");
             }
             section = section.without(key);
           }
@@ -176,8 +180,7 @@ public final class StorageEditor {
             throw new InvalidInput(
                 "storage '"
                     + id
-                    + "' is there without a line in storage.cfg: disable it instead,"
-                    + " with 'pvesm set "
+                    + "' is built in and has no entry in storage.cfg: disable it instead, with 'pvesm set "
                     + id
                     + " --disable 1'");
           }

@@ -129,7 +129,7 @@ public final class DirectoryFiles {
   private Path backup(VolumeId id) throws IOException {
     requireContent(content(id));
     if (content(id) != Content.BACKUP || find(id).isEmpty()) {
-      throw new InvalidInput("'" + id + "' is not a backup that exists");
+      throw new InvalidInput("backup '" + id + "' does not exist");
     }
     return path(id);
   }
@@ -166,9 +166,9 @@ public final class DirectoryFiles {
       throw new InvalidInput(
           "'"
               + Quoted.of(name)
-              + "' cannot be of content '"
+              + "' does not have a valid file extension for content type '"
               + content.word()
-              + "': see its ending");
+              + "'");
     }
     return new VolumeId(definition.id(), content.word() + "/" + file);
   }
@@ -191,7 +191,7 @@ public final class DirectoryFiles {
   public void requireContent(Content content) {
     if (!definition.content().contains(content.word())) {
       throw new InvalidInput(
-          "storage '%s' is not for such files: its content lacks '%s'"
+          "storage '%s' is not configured for content type '%s'"
               .formatted(definition.id(), content.word()));
     }
   }
@@ -205,7 +205,7 @@ public final class DirectoryFiles {
 
   private Content content(VolumeId id) {
     return DirectoryLayout.content(id)
-        .orElseThrow(() -> new InvalidInput("'" + id + "' is not a file of a storage"));
+        .orElseThrow(() -> new InvalidInput("'" + id + "' is not a file on a storage"));
   }
 
   private Path path(VolumeId id) {

@@ -73,7 +73,7 @@ public final class DirectoryStorage implements ImageStorage {
   private Path plain(VolumeId volume) {
     Path path = root.resolve(layout.path(volume)).normalize();
     if (!path.startsWith(root) || path.equals(root)) {
-      throw new InvalidInput("volume '" + volume + "' lies outside of its storage");
+      throw new InvalidInput("volume '" + volume + "' is outside its storage directory");
     }
     return path;
   }

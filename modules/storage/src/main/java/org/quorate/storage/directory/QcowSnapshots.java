@@ -41,7 +41,7 @@ public final class QcowSnapshots implements VolumeSnapshots {
   public void take(String name) throws IOException {
     if (has(name)) { // qemu-img would make a second one
       throw new IOException(
-          "'" + disk + "' has a snapshot '" + name + "' already: use another name");
+          "'" + disk + "' already has a snapshot '" + name + "': use another name");
     }
     run(storage.image(disk).topFileName(), "-c", name);
   }

@@ -31,7 +31,7 @@ final class ReflinkSnapshots implements VolumeSnapshots {
     List<String> argv = List.of("cp", "--reflink=" + how, from.toString(), to.toString());
     Program.Result result = Program.run(argv, Program.NO_LIMIT);
     if (result.exitCode() != 0) {
-      throw new IOException("'" + from + "' could not be copied: " + result.errors());
+      throw new IOException("cannot copy '" + from + "': " + result.errors());
     }
   }
 
@@ -58,7 +58,7 @@ final class ReflinkSnapshots implements VolumeSnapshots {
   public void take(String name) throws IOException, InterruptedException {
     if (has(name)) {
       throw new IOException(
-          "'" + file + "' has a snapshot '" + name + "' already: use another name");
+          "'" + file + "' already has a snapshot '" + name + "': use another name");
     }
     replace(file, at(name));
   }

@@ -61,7 +61,8 @@ final class Subvolume implements VolumeSnapshots {
       String said = ProgramRunner.REAL.runToEnd(argv);
     } catch (IOException failed) {
       throw String.valueOf(failed.getMessage()).startsWith("Cannot run program")
-          ? new IOException("this node has no 'btrfs': install the package btrfs-progs", failed)
+          ? new IOException(
+              "'btrfs' is not installed on this node: install the package btrfs-progs", failed)
           : failed;
     }
   }
@@ -120,7 +121,7 @@ final class Subvolume implements VolumeSnapshots {
   public void take(String name) throws IOException {
     if (has(name)) { // btrfs would make another one inside
       throw new IOException(
-          "'" + directory + "' has a snapshot '" + name + "' already: use another name");
+          "'" + directory + "' already has a snapshot '" + name + "': use another name");
     }
     btrfs("snapshot -r", directory, at(name));
   }

@@ -132,15 +132,15 @@ public final class Download {
       String next = response.header("location").orElse("");
       if (!REDIRECTS.contains(response.status()) || next.isEmpty()) {
         throw new IOException(
-            "'%s' answers with status %d: is the URL right%s?"
+            "'%s' returned status %d: check the URL%s"
                 .formatted(
                     uri.getHost(),
                     response.status(),
-                    proxy.isPresent() ? ", and http_proxy in datacenter.cfg" : ""));
+                    proxy.isPresent() ? " and http_proxy in datacenter.cfg" : ""));
       }
       uri = redirected(uri, next);
     }
-    throw new IOException("the URL leads to more than " + MAX_REDIRECTS + " others");
+    throw new IOException("too many redirects (more than " + MAX_REDIRECTS + ")");
   }
 
   private static URI redirected(URI from, String location) throws IOException {
@@ -163,7 +163,7 @@ public final class Download {
       if (proxy.isPresent() && DOMAIN.matcher(host).matches()) {
         return List.of();
       }
-      throw new IOException("the name '" + host + "' is not known", unknown);
+      throw new IOException("cannot resolve host '" + host + "'", unknown);
     }
     for (InetAddress address : addresses) {
       Optional<String> why = guard.refusal(address);
@@ -190,7 +190,7 @@ public final class Download {
     try {
       return List.of(resolver.addresses(via.host()));
     } catch (UnknownHostException unknown) {
-      throw new IOException("the name of " + name(via) + " is not known", unknown);
+      throw new IOException("cannot resolve " + name(via), unknown);
     }
   }
 
@@ -205,7 +205,7 @@ public final class Download {
     try {
       return SSLContext.getDefault();
     } catch (GeneralSecurityException broken) {
-      throw new IOException("TLS cannot be used: " + broken.getMessage(), broken);
+      throw new IOException("cannot set up TLS: " + broken.getMessage(), broken);
     }
   }
 }

@@ -59,8 +59,7 @@ final class ForbiddenAddresses {
         ? Optional.of(
             "'"
                 + address.getHostAddress()
-                + "' is an address of the node itself, of its link or of a cloud's metadata:"
-                + " nothing is fetched from there")
+                + "' is a local, link-local or cloud metadata address: downloads from it are not allowed")
         : Optional.empty();
   }
 

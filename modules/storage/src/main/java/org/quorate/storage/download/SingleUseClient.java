@@ -151,7 +151,7 @@ final class SingleUseClient {
       }
       ClassicHttpResponse response = super.execute(request, connection, interim, context);
       if (Method.CONNECT.isSame(request.getMethod()) && response.getCode() != 200) {
-        throw new IOException("the proxy answers CONNECT with status " + response.getCode());
+        throw new IOException("the proxy returned status " + response.getCode() + " for CONNECT");
       }
       return response;
     }

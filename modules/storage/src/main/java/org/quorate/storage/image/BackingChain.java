@@ -22,7 +22,7 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
   /** To QEMU a colon ends the name of a protocol, {@code nbd:} or {@code json:}. */
   private static final Pattern FILE = Pattern.compile("[^:\\p{Cntrl}]+");
 
-  private static final String REMEDY = ": make it whole with 'qemu-img convert'";
+  private static final String REMEDY = ": convert it to a standalone image with 'qemu-img convert'";
 
   /**
    * A disk with its backing files. One that does not exist has none.
@@ -42,11 +42,12 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
       return new Image(file.toString(), format);
     }
     if (depth == MAX_LENGTH) {
-      throw new InvalidInput("'" + disk + "' has more than " + MAX_LENGTH + " files behind it");
+      throw new InvalidInput(
+          "'" + disk + "' has a backing chain of more than " + MAX_LENGTH + " files");
     }
     if (!Files.exists(next.get())) {
       throw new IOException(
-          "'" + disk + "' cannot be read without '" + next.get() + "', which does not exist");
+          "cannot read '" + disk + "': its backing file '" + next.get() + "' does not exist");
     }
     Image backing = of(disk, next.get(), format(file, header.get(), next.get()), depth + 1);
     return new Image(file.toString(), format, true, Optional.of(backing));
@@ -70,7 +71,7 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
                     .orElseThrow(
                         () ->
                             new InvalidInput(
-                                "'%s' has the backing file '%s', which is no disk of its storage that it may read%s"
+                                "'%s' has the backing file '%s', which is not a permitted base image on its storage%s"
                                     .formatted(file, Quoted.of(name), REMEDY))));
   }
 
@@ -88,7 +89,7 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
 
   private static void requireOwnData(Path file, QcowFile header) {
     if (header.external()) {
-      throw new InvalidInput("'" + file + "' keeps its content in another file" + REMEDY);
+      throw new InvalidInput("'" + file + "' uses an external data file" + REMEDY);
     }
   }
 

@@ -109,7 +109,8 @@ public final class ForeignImage {
           .orElseThrow(
               () ->
                   new InvalidInput(
-                      "%s says that its disk is larger than %d TiB, which none can be: see 'qemu-img info' where it comes from"
+                      ("%s declares a virtual size above the limit of %d TiB: check it with 'qemu-img info'"
+                              + " on the source system")
                           .formatted(what, DiskSize.MAX_BYTES >> 40)))
           .requireAlone(what);
       return Optional.of(QCOW2);
@@ -119,8 +120,8 @@ public final class ForeignImage {
     if (text.startsWith("# Disk DescriptorFile") || (sparse && hasReference(content, head))) {
       throw new InvalidInput(
           what
-              + " refers to another file: make it whole with 'qemu-img convert' where it comes"
-              + " from");
+              + " refers to another file: convert it to a standalone image with 'qemu-img convert'"
+              + " on the source system");
     }
     return sparse ? Optional.of(VMDK) : Optional.empty();
   }

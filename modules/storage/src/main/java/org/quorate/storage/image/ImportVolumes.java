@@ -53,7 +53,10 @@ public final class ImportVolumes {
     }
     if (!path.toRealPath().startsWith(path.resolveSibling("").toRealPath())) {
       throw new InvalidInput(
-          "'" + id + "' is a link that leads out of the import directory: copy the file there");
+          "'"
+              + id
+              + "' is a symbolic link that points outside the import directory: copy the file into"
+              + " that directory");
     }
     return FileRange.open(path, id.toString());
   }

@@ -62,7 +62,9 @@ final class NetworkDisk {
     }
     return IscsiUrl.options(address)
         .orElseThrow(
-            () -> new InvalidInput("'" + Quoted.of(address) + "' is no disk that QEMU can open"));
+            () ->
+                new InvalidInput(
+                    "'" + Quoted.of(address) + "' is not a disk address that QEMU can open"));
   }
 
   static boolean isShownAs(String address, String file) {

@@ -77,9 +77,9 @@ public final class IscsiStorage implements ImageStorage {
       }
     }
     throw new InvalidInput(
-        "volume '"
+        "'"
             + volume
-            + "' cannot be on an iSCSI storage: use "
+            + "' is not a valid volume name for an iSCSI storage: use "
             + volume.storage()
             + ":lunN, see 'pvesm list "
             + volume.storage()
@@ -105,7 +105,7 @@ public final class IscsiStorage implements ImageStorage {
     String address = address(volume);
     if (!address.startsWith("/")) {
       throw new InvalidInput(
-          "'" + volume + "' has no path on this node: only QEMU opens it, as " + address);
+          "'" + volume + "' has no path on this node: QEMU opens it directly, as " + address);
     }
     return Path.of(address);
   }
@@ -116,7 +116,7 @@ public final class IscsiStorage implements ImageStorage {
       throw new IOException(
           "the target of storage '"
               + definition.id()
-              + "' has no disk '"
+              + "' has no LUN '"
               + volume.name()
               + "': see 'pvesm list "
               + definition.id()
@@ -154,9 +154,9 @@ public final class IscsiStorage implements ImageStorage {
 
   private InvalidInput refused(String what) {
     return new InvalidInput(
-        "storage '"
+        "the LUNs of storage '"
             + definition.id()
-            + "' offers the disks that its server has: "
+            + "' are managed on the iSCSI target: "
             + what
             + " there; 'pvesm list "
             + definition.id()
@@ -165,22 +165,22 @@ public final class IscsiStorage implements ImageStorage {
 
   @Override
   public Volume allocate(VmId vmid, DiskFormat format, DiskSize size) {
-    throw refused("make a LUN");
+    throw refused("create a LUN");
   }
 
   @Override
   public Volume create(VmId vmid, String name, DiskFormat format, DiskSize size) {
-    throw refused("make a LUN");
+    throw refused("create a LUN");
   }
 
   @Override
   public Volume seed(VmId vmid, DiskFormat format, DiskSize size) {
-    throw refused("make a LUN");
+    throw refused("create a LUN");
   }
 
   @Override
   public Volume link(VolumeId base, VmId vmid) {
-    throw refused("make a LUN");
+    throw refused("create a LUN");
   }
 
   @Override
@@ -192,7 +192,7 @@ public final class IscsiStorage implements ImageStorage {
   public Volume grow(VolumeId volume, DiskSize size, boolean inUse) throws IOException {
     Volume now = find(volume).orElseThrow(() -> new IOException("'" + volume + "' does not exist"));
     if (size.compareTo(now.size()) > 0) {
-      throw refused("enlarge the LUN");
+      throw refused("resize the LUN");
     }
     return now;
   }

@@ -20,10 +20,11 @@ record IscsiTarget(String portal, String name) {
     String portal = storage.needed("portal");
     String name = storage.needed("target");
     if (!portal.matches("[A-Za-z0-9_\\[][A-Za-z0-9_.:\\[\\]-]{0,254}")) {
-      throw refused(storage, portal, () -> "' is no portal: use ADDRESS or ADDRESS:PORT");
+      throw refused(storage, portal, () -> "' is not a valid portal: use ADDRESS or ADDRESS:PORT");
     }
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9.:_-]{0,222}")) {
-      throw refused(storage, name, () -> "' is no target: see 'pvesm scan iscsi " + portal + "'");
+      throw refused(
+          storage, name, () -> "' is not a valid target: see 'pvesm scan iscsi " + portal + "'");
     }
     return new IscsiTarget(portal, name);
   }

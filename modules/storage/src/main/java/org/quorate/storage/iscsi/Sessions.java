@@ -63,7 +63,8 @@ record Sessions(ProgramRunner programs, IscsiTarget target) {
       throw new IOException(
           "cannot log in to iSCSI target '" + target.name() + "': " + String.join("; ", errors));
     }
-    errors.forEach(error -> LOG.warn("iSCSI target '{}' lacks a path: {}", target.name(), error));
+    errors.forEach(
+        error -> LOG.warn("a path to iSCSI target '{}' is down: {}", target.name(), error));
   }
 
   /** Makes the kernel notice new and enlarged LUNs. */

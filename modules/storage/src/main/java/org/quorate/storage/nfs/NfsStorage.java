@@ -49,7 +49,7 @@ public final class NfsStorage implements ImageStorage {
     directory = definition.needed("export");
     layout = DirectoryLayout.with(definition.option("content-dirs").orElse(""));
     if (!PLACE.matcher(server + ":" + directory).matches()) {
-      throw unmounted("such a server or export");
+      throw unmounted("this server or export name");
     }
   }
 
@@ -65,9 +65,9 @@ public final class NfsStorage implements ImageStorage {
     return new InvalidInput(
         "storage '"
             + id
-            + "' has to be mounted for "
+            + "' must be mounted for "
             + what
-            + ", which this node's kernel cannot do: use one with NFS");
+            + ", but this node's kernel has no NFS support: use a kernel with NFS");
   }
 
   private <T> T there(NfsExport.Work<T> work) throws IOException {

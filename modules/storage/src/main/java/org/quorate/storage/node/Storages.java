@@ -333,7 +333,7 @@ public final class Storages {
   /** Gives a disk another name on its storage; one that has it already is fine. */
   public Volume renamed(VolumeId from, VolumeId to) throws IOException {
     if (!from.storage().equals(to.storage())) {
-      throw new InvalidInput("'" + from + "' cannot be called '" + to + "'");
+      throw new InvalidInput("cannot rename '" + from + "' to '" + to + "'");
     }
     if (!from.equals(to)) {
       guard().requireRenamable(from);
@@ -368,8 +368,8 @@ public final class Storages {
               + storage
               + "' of type '"
               + definition.type()
-              + "' holds only disks"
-              + (definition.isDirectory() ? " for a node whose kernel cannot mount it" : ""));
+              + "' supports only disk images"
+              + (definition.isDirectory() ? " on a node whose kernel cannot mount it" : ""));
     }
     mounts.require(definition);
     return new DirectoryFiles(definition, guard()::requireNoDisk);
@@ -392,7 +392,7 @@ public final class Storages {
     }
     if (storage(definition).space().total() == 0) {
       throw new IOException(
-          "storage '" + definition.id() + "' is not there on node '" + node + "'");
+          "storage '" + definition.id() + "' is not online on node '" + node + "'");
     }
   }
 
@@ -475,7 +475,7 @@ public final class Storages {
   }
 
   static String noImages(StorageId storage) {
-    return "storage '" + storage + "' does not hold disks: its content lacks 'images'";
+    return "storage '" + storage + "' is not configured for content type 'images'";
   }
 
   /** Makes an existing volume usable at its path. */

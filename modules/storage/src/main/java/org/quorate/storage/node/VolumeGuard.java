@@ -56,7 +56,7 @@ record VolumeGuard(Storages storages) {
     for (StorageDefinition group : storages.config().storages()) {
       if (group.option("base").isPresent() && isSameLun(group.option("base").get(), volume)) {
         throw new InvalidInput(
-            "'%s' holds storage '%s' and cannot be a VM's disk: allocate the disk on '%s'"
+            "'%s' is the base volume of storage '%s' and cannot be a VM's disk: allocate the disk on '%s'"
                 .formatted(volume, group.id(), group.id()));
       }
     }
@@ -122,9 +122,9 @@ record VolumeGuard(Storages storages) {
         : Optional.of(
             "'"
                 + volume
-                + "' is needed by linked clones, of "
+                + "' is in use by linked clones ("
                 + guests
-                + ": destroy them first, or give them whole disks with 'qm disk move'");
+                + "): destroy them first, or convert their disks to full copies with 'qm disk move'");
   }
 
   void requireNoNeed(VolumeId volume) throws IOException {

@@ -34,7 +34,7 @@ public final class VolumeRemoval {
     Optional<VmId> user = uses.user(volume);
     if (user.isPresent() && (file || !storages.usage().of(volume).isEmpty())) {
       throw new Refused(
-          "'%s' is a disk of VM %s: remove it there, with 'qm disk unlink %s --idlist DISK --force'"
+          "'%s' is a disk of VM %s: remove it with 'qm disk unlink %s --idlist DISK --force'"
               .formatted(volume, user.get(), user.get()));
     }
     if (user.isPresent() && !force) {

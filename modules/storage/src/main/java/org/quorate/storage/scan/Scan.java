@@ -31,7 +31,7 @@ public final class Scan {
   /** A host's name or address, fit to be an argument. */
   private static String host(String server) {
     if (!server.matches(HOST)) {
-      throw new InvalidInput("'" + Quoted.of(server) + "' is not a host's name or address");
+      throw new InvalidInput("'" + Quoted.of(server) + "' is not a valid host name or address");
     }
     return server;
   }
@@ -42,7 +42,11 @@ public final class Scan {
     } catch (IOException failed) {
       throw isMissing(failed)
           ? new IOException(
-              "this node has no '" + argv.getFirst() + "': install the package '" + from + "'",
+              "'"
+                  + argv.getFirst()
+                  + "' is not installed on this node: install the package '"
+                  + from
+                  + "'",
               failed)
           : failed;
     }
@@ -115,7 +119,7 @@ public final class Scan {
   /** The thin pools of a volume group. */
   public List<Map<String, Object>> lvmThin(String group) throws IOException {
     if (!group.matches("[A-Za-z0-9+_.][A-Za-z0-9+_.-]{0,126}")) {
-      throw new InvalidInput("'" + Quoted.of(group) + "' is not a volume group's name");
+      throw new InvalidInput("'" + Quoted.of(group) + "' is not a valid volume group name");
     }
     List<Map<String, Object>> rows = new ArrayList<>();
     for (String line : lvm("lvs", "lv_name,lv_layout", group)) {

@@ -74,7 +74,7 @@ public final class FileTransfers {
       checksum.require();
       requireNew(receiving);
       receiving.keep();
-      log.line("'" + receiving.id() + "' is there, " + bytes + " bytes");
+      log.line("'" + receiving.id() + "' was downloaded, " + bytes + " bytes");
     }
   }
 
@@ -133,7 +133,7 @@ public final class FileTransfers {
       to.sync();
     }
     if (length >= 0 && copied != length) {
-      throw new IOException("only " + copied + " of " + length + " bytes came");
+      throw new IOException("received only " + copied + " of " + length + " bytes");
     }
     return copied;
   }
@@ -141,14 +141,16 @@ public final class FileTransfers {
   private static void requireRoom(long bytes, long room) throws IOException {
     if (bytes > room) {
       throw new IOException(
-          "the storage has room for " + (room >> 20) + " MiB only: free some, or use another one");
+          "the storage has only "
+              + (room >> 20)
+              + " MiB of free space: free up space, or use another storage");
     }
   }
 
   private static void requireNew(PartialFile file) {
     if (file.replaces()) {
       throw new Refused(
-          "'" + file.id() + "' is there already: remove it first, or give another name");
+          "'" + file.id() + "' already exists: remove it first, or choose another name");
     }
   }
 }

@@ -152,7 +152,7 @@ public final class Aliases {
           .strip();
     } catch (IOException | InvalidInput unreachable) {
       throw new IOException(
-          "cannot tell whether storage '"
+          "cannot determine whether storage '"
               + storage.id()
               + "' is the same Ceph pool as another storage: "
               + unreachable.getMessage(),

@@ -87,7 +87,7 @@ final class GuestReferences {
       }
     }
     throw new IOException(
-        "cannot tell which volumes are in use: the guest configurations in '"
+        "cannot determine which volumes are in use: the guest configurations in '"
             + nodes
             + "' kept changing while they were read. Try again.");
   }

@@ -148,7 +148,7 @@ class LvmStorageTest {
     VolumeId disk = storage.allocate(VM, DiskFormat.RAW, SIZE).id();
     host.write("node1/" + disk.name(), "pattern 7");
     diesAt = "blkdiscard";
-    assertThatThrownBy(() -> storage.free(disk)).hasMessageContaining("It keeps its space");
+    assertThatThrownBy(() -> storage.free(disk)).hasMessageContaining("Its space stays allocated");
     assertThat(storage.list()).isEmpty();
     String marked = "node1/" + host.devices().getFirst().replace("node1/", "");
     diesAt = "";

@@ -46,7 +46,7 @@ class SlowCommandsTest {
       @Override
       public String run(List<String> argv) throws IOException {
         if (String.join(" ", argv).matches(GROWS_WITH_THE_DISK)) {
-          throw new IOException(argv + " did not end within 120 s");
+          throw new IOException(argv + " timed out after 120 s");
         }
         return host.run(argv);
       }

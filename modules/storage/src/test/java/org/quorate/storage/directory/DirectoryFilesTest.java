@@ -72,7 +72,7 @@ class DirectoryFilesTest {
       assertThatThrownBy(() -> files.receive(Content.ISO, name)).isInstanceOf(InvalidInput.class);
     }
     assertThatThrownBy(() -> files.receive(Content.TEMPLATES, "a.tar.zst"))
-        .hasMessageContaining("its content lacks 'vztmpl'");
+        .hasMessageContaining("not configured for content type 'vztmpl'");
     assertThat(StorageConfig.parse("dir: s1\n\tpath /a\n\tcontent-dirs iso=../b\n").notices())
         .hasSize(1);
   }
@@ -92,6 +92,6 @@ class DirectoryFilesTest {
     files.delete(id);
     assertThat(dump).isEmptyDirectory();
     assertThatThrownBy(() -> files.note(VolumeId.parse("store:iso/a.iso"), "x"))
-        .hasMessageContaining("is not a backup");
+        .hasMessageContaining("backup 'store:iso/a.iso' does not exist");
   }
 }

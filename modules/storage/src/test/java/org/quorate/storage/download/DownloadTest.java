@@ -307,7 +307,7 @@ class DownloadTest {
             () ->
                 download("http_proxy: http://127.0.0.1:" + port)
                     .open("GET", URI.create("https://mirror.invalid/a")))
-        .hasMessageContainingAll("http_proxy", "CONNECT with status 302");
+        .hasMessageContainingAll("http_proxy", "status 302 for CONNECT");
   }
 
   @Test

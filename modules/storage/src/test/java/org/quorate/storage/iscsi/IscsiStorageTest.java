@@ -82,7 +82,7 @@ class IscsiStorageTest {
     assertThat(san.find(VolumeId.parse("san:lun7"))).isEmpty();
     assertThatThrownBy(() -> san.activate(VolumeId.parse("san:lun7")))
         .isInstanceOf(IOException.class)
-        .hasMessage("the target of storage 'san' has no disk 'lun7': see 'pvesm list san'");
+        .hasMessage("the target of storage 'san' has no LUN 'lun7': see 'pvesm list san'");
     assertThatThrownBy(() -> san.path(disk)).isInstanceOf(InvalidInput.class);
   }
 
@@ -93,9 +93,9 @@ class IscsiStorageTest {
     DiskSize size = DiskSize.parse("1G");
     assertThatThrownBy(() -> san.allocate(new VmId(100), DiskFormat.RAW, size))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("make a LUN there");
+        .hasMessageContaining("create a LUN there");
     assertThatThrownBy(() -> san.free(disk)).isInstanceOf(InvalidInput.class);
-    assertThatThrownBy(() -> san.grow(disk, size, true)).hasMessageContaining("enlarge the LUN");
+    assertThatThrownBy(() -> san.grow(disk, size, true)).hasMessageContaining("resize the LUN");
     assertThat(san.grow(disk, DiskSize.parse("1M"), true).size()).isEqualTo(DiskSize.parse("64M"));
     assertThatThrownBy(() -> san.address(VolumeId.parse("san:vm-100-disk-0")))
         .isInstanceOf(InvalidInput.class)
@@ -103,7 +103,7 @@ class IscsiStorageTest {
     for (String portal : List.of("-x", "user%secret@10.0.0.9", "10.0.0.9/x")) {
       assertThatThrownBy(() -> IscsiStorage.ofQemu(definition("iscsidirect", portal), this::answer))
           .isInstanceOf(InvalidInput.class)
-          .hasMessageContaining("is no portal");
+          .hasMessageContaining("is not a valid portal");
     }
   }
 

@@ -104,7 +104,7 @@ class StoragesTest {
         .hasMessage("storage 'nope' is not defined in storage.cfg");
     define("\tcontent iso\n");
     assertThatThrownBy(() -> storages.allocate(STORE, VM, DiskFormat.RAW, SIZE))
-        .hasMessage("storage 'store' does not hold disks: its content lacks 'images'");
+        .hasMessage("storage 'store' is not configured for content type 'images'");
     define("\tshared 1\n");
     assertThatThrownBy(() -> storages.allocate(STORE, VM, DiskFormat.RAW, SIZE))
         .hasMessageContaining("does not exist on this node: mount it first");

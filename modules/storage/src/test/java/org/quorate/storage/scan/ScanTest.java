@@ -66,7 +66,7 @@ class ScanTest {
   @Test
   void whatCannotBeAskedIsSaidWithTheRemedy() {
     assertThatThrownBy(() -> scan.lvm())
-        .hasMessage("this node has no 'vgs': install the package 'lvm2'");
+        .hasMessage("'vgs' is not installed on this node: install the package 'lvm2'");
     assertThatThrownBy(() -> scan.nfs("-x")).isInstanceOf(InvalidInput.class);
     assertThatThrownBy(() -> scan.lvmThin("-x")).isInstanceOf(InvalidInput.class);
   }

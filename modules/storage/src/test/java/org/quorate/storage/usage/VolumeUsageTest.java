@@ -197,7 +197,7 @@ class VolumeUsageTest {
   void aStorageWithoutImagesNeitherListsNorFreesDisks() throws Exception {
     assertThat(storages.list(new StorageId("dumps"))).isEmpty();
     assertThatThrownBy(() -> storages.free(VolumeId.parse("dumps:100/vm-100-disk-0.raw")))
-        .hasMessageContaining("content lacks 'images'");
+        .hasMessageContaining("not configured for content type 'images'");
     assertThat(file).exists();
   }
 

@@ -51,7 +51,7 @@ public final class ApiBench {
         "bare /s",
         "p50 us",
         "p99 us",
-        "factor (aim 2)   processor us, bare, factor");
+        "factor (target 2)   CPU us, bare, factor");
     try (ApiNode node = new ApiNode(product, SMALL)) {
       reads(node, SMALL, "/version", RESOURCES);
       changes(node);
@@ -100,7 +100,7 @@ public final class ApiBench {
         row(name, real),
         figures(bare),
         factor,
-        factor <= FACTOR ? "PASS " : "short",
+        factor <= FACTOR ? "PASS " : "MISS ",
         time,
         bareTime,
         time / bareTime);
@@ -136,8 +136,8 @@ public final class ApiBench {
     int during = node.threads();
     List<Measure> measures = client.result();
     say("%s", row("/version", measures.getLast()));
-    say("%s", row("while %d get a late 401".formatted(REFUSALS), measures.getFirst()));
-    say("the daemon's threads: %d before, %d meanwhile", before, during);
+    say("%s", row("while %d get a delayed 401".formatted(REFUSALS), measures.getFirst()));
+    say("daemon threads: %d before, %d during the test", before, during);
   }
 
   private static String row(String what, Measure m) {

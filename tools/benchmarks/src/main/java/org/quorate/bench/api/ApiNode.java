@@ -57,7 +57,7 @@ final class ApiNode implements AutoCloseable {
   /** The node and its log are removed when this fails, so the log's end is told. */
   private void awaitPort() {
     try {
-      new Waiting("quorate-api to listen", "what follows", LIMIT)
+      new Waiting("quorate-api to listen", "the output below", LIMIT)
           .until(() -> said().contains("listening on port"));
     } catch (LabFailure late) {
       String all = said();

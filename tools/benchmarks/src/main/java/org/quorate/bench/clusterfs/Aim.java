@@ -37,6 +37,6 @@ record Aim(String text, boolean reached) {
   }
 
   String verdict() {
-    return (reached ? "PASS  " : "short ") + text;
+    return (reached ? "PASS  " : "MISS  ") + text;
   }
 }

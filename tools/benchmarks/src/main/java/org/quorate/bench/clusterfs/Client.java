@@ -27,10 +27,10 @@ public final class Client {
         }
         if (line == null) {
           throw new LabFailure(
-              "The benchmark's client for %s says: %s".formatted(what, String.join("\n", other)));
+              "The benchmark client for %s reports: %s".formatted(what, String.join("\n", other)));
         }
       } catch (IOException broken) {
-        throw new LabFailure("The benchmark's client for " + what + " broke off.", broken);
+        throw new LabFailure("The benchmark client for " + what + " ended unexpectedly.", broken);
       }
     }
 
@@ -45,12 +45,12 @@ public final class Client {
         int code = process.waitFor();
         if (code != 0) {
           throw new LabFailure(
-              "The benchmark's client for %s ended with code %d: %s"
+              "The benchmark client for %s exited with code %d: %s"
                   .formatted(what, code, String.join(" ", other)));
         }
         return measures;
       } catch (IOException broken) {
-        throw new LabFailure("The benchmark's client for " + what + " broke off.", broken);
+        throw new LabFailure("The benchmark client for " + what + " ended unexpectedly.", broken);
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();
         throw new LabFailure("Interrupted.", stop);
@@ -96,7 +96,7 @@ public final class Client {
     try {
       return new Running(builder.start(), arguments.getFirst());
     } catch (IOException missing) {
-      throw new LabFailure("nsenter cannot be started: install util-linux.", missing);
+      throw new LabFailure("Cannot run nsenter: install util-linux.", missing);
     }
   }
 }

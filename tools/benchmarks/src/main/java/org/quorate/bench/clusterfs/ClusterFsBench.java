@@ -54,7 +54,7 @@ public final class ClusterFsBench {
     if (parts.contains(Part.joining)) {
       report.say("");
       report.say(
-          "a node joins and lacks everything; pmxcfs took %.2f s for 2,000 files in another run",
+          "an empty node joins; pmxcfs took %.2f s for 2,000 files in a separate run",
           Pmxcfs.SYNC_2000_S);
       joining.measure(2_000, 2_000);
       joining.measure(20_000, 2_000);

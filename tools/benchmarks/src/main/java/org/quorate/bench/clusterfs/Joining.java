@@ -32,15 +32,15 @@ final class Joining {
       double first = secondsToSync(joiner, files);
       boolean aimed = files >= 20_000;
       report.value(
-          name + "in sync after its round began",
+          name + "in sync after the sync started",
           inRound(joiner),
           "s",
           aimed ? Aim.atMost("sync", inRound(joiner), SECONDS_MAX, "s") : null);
-      report.value(name + "from the start of its process", first, "s", null);
+      report.value(name + "since its process started", first, "s", null);
       Memory.rest();
       double tree = (double) files * bytes / MIB;
-      Memory.report(report, name + "RSS of a node that had them", nodes.node(1), tree);
-      Memory.report(report, name + "RSS of the node that joined", joiner, tree);
+      Memory.report(report, name + "RSS of an existing node", nodes.node(1), tree);
+      Memory.report(report, name + "RSS of the joining node", joiner, tree);
       joiner.stopDaemon();
       report.value(name + "restart with nothing to sync", secondsToSync(joiner, files), "s", null);
     }
@@ -50,11 +50,11 @@ final class Joining {
     try (BareCluster nodes = holding(FULL_FILES, MIB)) {
       BareNode joiner = nodes.node(3);
       double seconds = secondsToSync(joiner, FULL_FILES);
-      report.value("full tree: from the start of its process", seconds, "s", null);
+      report.value("full tree: since its process started", seconds, "s", null);
       Memory.rest();
       String name = "full tree: RSS of ";
-      Memory.report(report, name + "a node that had it", nodes.node(1), FULL_FILES);
-      Memory.report(report, name + "the node that joined", joiner, FULL_FILES);
+      Memory.report(report, name + "an existing node", nodes.node(1), FULL_FILES);
+      Memory.report(report, name + "the joining node", joiner, FULL_FILES);
     }
   }
 
@@ -78,7 +78,7 @@ final class Joining {
     node.startDaemon();
     while (!inSync(client, files)) {
       if (System.nanoTime() - start > LIMIT.toNanos()) {
-        throw new LabFailure("The node did not come in sync: see its log.");
+        throw new LabFailure("The node did not synchronise: see its log.");
       }
       Waiting.pause(POLL);
     }

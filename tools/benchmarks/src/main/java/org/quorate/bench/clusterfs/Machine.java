@@ -58,7 +58,7 @@ public record Machine(String cpu, int cores, long memoryGib, String kernel, Stri
     String quietness =
         load <= cores * QUIET_LOAD_PER_CORE
             ? "quiet"
-            : "NOT QUIET: others used the machine, so its figures are low";
+            : "NOT IDLE: other load on this machine distorts the results";
     return String.format(
         Locale.ROOT, "%s%nload average before: %.2f (%s)", description(), load, quietness);
   }

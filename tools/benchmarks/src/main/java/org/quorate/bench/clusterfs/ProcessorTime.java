@@ -13,15 +13,15 @@ final class ProcessorTime {
   /** One writer's changes, then eight writers', each a write of 1 kB in place. */
   static void report(Report report, BareCluster nodes, double seconds) {
     report.say("");
-    report.say("processor time of the daemons for a change");
+    report.say("daemon CPU time per change");
     for (String writers : List.of("one", "many")) {
       Duration firstBefore = of(nodes.node(1));
       Duration otherBefore = of(nodes.node(2));
       Measure measure =
           Client.start(nodes.node(1), writers, seconds, ClusterFsBench.MOUNT).result().getFirst();
       long changes = Math.max(1, measure.operations());
-      say(report, measure, "the node written to", of(nodes.node(1)).minus(firstBefore), changes);
-      say(report, measure, "another one", of(nodes.node(2)).minus(otherBefore), changes);
+      say(report, measure, "the writing node", of(nodes.node(1)).minus(firstBefore), changes);
+      say(report, measure, "another node", of(nodes.node(2)).minus(otherBefore), changes);
     }
   }
 

@@ -43,7 +43,7 @@ public final class Report {
     say("limits of this machine, 1 kB each:");
     for (Measure m : limits) {
       say(
-          "  %-10s %d at once: %8.0f/s   p50 %6.0f us   p99 %6.0f us",
+          "  %-10s %d in parallel: %8.0f/s   p50 %6.0f us   p99 %6.0f us",
           m.what(), m.writers(), m.perSecond(), micros(m.p50Nanos()), micros(m.p99Nanos()));
       figures.add(figure(m));
     }
@@ -51,9 +51,7 @@ public final class Report {
 
   void operationsHead() {
     say("");
-    say(
-        "operations on files of 1 kB through the mount of pve1; pmxcfs: another run on another"
-            + " day");
+    say("operations on 1 kB files through the mount of pve1; pmxcfs: from a separate run");
     out.printf(
         Locale.ROOT,
         HEADS,
@@ -67,7 +65,7 @@ public final class Report {
         "its p50",
         "of CPG",
         "of disk",
-        "aim");
+        "target");
   }
 
   /** One operation, beside the reference and as a share of the limits for its messages. */
@@ -131,8 +129,8 @@ public final class Report {
     say("");
     say("%s", Machine.after(load));
     long reached = aims.stream().filter(Aim::reached).count();
-    say("aims: %d reached, %d fall short", reached, aims.size() - reached);
-    aims.stream().filter(aim -> !aim.reached()).forEach(aim -> say("  short: %s", aim.text()));
+    say("targets: %d met, %d missed", reached, aims.size() - reached);
+    aims.stream().filter(aim -> !aim.reached()).forEach(aim -> say("  missed: %s", aim.text()));
   }
 
   private static Map<String, Object> figure(Measure m) {

@@ -31,11 +31,11 @@ final class WaitingWriters {
 
   void measure() {
     report.say("");
-    report.say("longest wait of a writer on pve1, without what Corosync itself was silent:");
+    report.say("longest write stall on pve1, excluding Corosync's own stall:");
     during("pve3's daemon stops", third::stopDaemon);
     during("pve3's daemon starts", third::startDaemon);
     during("pve3's daemon is killed", third::killDaemon);
-    during("pve3's daemon starts again", third::startDaemon);
+    during("pve3's daemon restarts", third::startDaemon);
     during(
         "pve3 leaves (daemon, then Corosync)",
         () -> {
@@ -49,13 +49,13 @@ final class WaitingWriters {
           third.startDaemon();
         });
     during(
-        "pve3 dies (both killed)",
+        "pve3 crashes (both killed)",
         () -> {
           third.killCorosync();
           third.killDaemon();
         });
     during(
-        "pve3 joins after its death",
+        "pve3 rejoins after the crash",
         () -> {
           third.startCorosync();
           third.startDaemon();
@@ -78,7 +78,7 @@ final class WaitingWriters {
         "  %-40s writer %7.0f ms, Corosync %7.0f ms%s",
         what, writer, corosync, failed > 0 ? ", " + failed + " operations FAILED" : "");
     report.value(
-        "    own share when " + what, own, "ms", Aim.atMost("own", own, OWN_MILLIS_MAX, "ms"));
+        "    daemon's share when " + what, own, "ms", Aim.atMost("own", own, OWN_MILLIS_MAX, "ms"));
   }
 
   private static double longest(List<Measure> all, String what) {

@@ -23,8 +23,8 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
         new Column("membership changed", Phases::membershipMs, setting.membershipAim()),
         new Column("proven off", Phases::proofMs, setting.proofAim()),
         new Column("QEMU started", Phases::startMs, "0.15 s"),
-        new Column("restart called, in all", Phases::restartMs, setting.restartAim()),
-        new Column("guest alive, in all", Phases::aliveMs, ""));
+        new Column("total until restart", Phases::restartMs, setting.restartAim()),
+        new Column("total until guest is up", Phases::aliveMs, ""));
   }
 
   static Phases of(Recovery recovery) {
@@ -49,7 +49,7 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
     lines.add(
         String.format(
             Locale.ROOT,
-            "%-24s %8s %8s %8s   aim (%d failovers, seconds)",
+            "%-24s %8s %8s %8s   target (%d failovers, seconds)",
             "",
             "median",
             "fastest",

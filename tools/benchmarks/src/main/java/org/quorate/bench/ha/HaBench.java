@@ -38,12 +38,12 @@ public final class HaBench {
 
   /** Measures and prints everything. */
   public void run() throws IOException {
-    out.println("Milliseconds of processor time a round, garbage collection included; in brackets");
-    out.println("the time that passed: it is longer on a machine that others use.");
+    out.println("CPU milliseconds per round, including garbage collection; in brackets the");
+    out.println("elapsed time, which is longer on a busy machine.");
     out.println(
-        "decide: the machine alone; whole: with parsing nodes' statuses and writing the own.");
+        "decide: the state machine only; whole: including reading and writing the status files.");
     out.println(
-        "original: another machine, another day. faster: decide, whole (aim 20 for decide).");
+        "original: Proxmox VE, on another machine. faster: decide, whole (target 20 for decide).");
     out.println();
     out.printf(
         "%-12s %-8s %-14s %18s %18s %12s %s%n",
@@ -100,7 +100,7 @@ public final class HaBench {
         "%.0f, %.0f times: %s",
         ratio,
         original / whole.processor(),
-        ratio >= Original.AIM ? "reached" : "short");
+        ratio >= Original.AIM ? "met" : "missed");
   }
 
   private void grow(Size size) {
@@ -125,10 +125,10 @@ public final class HaBench {
       long mib = Long.parseLong(peak.get().replaceAll("[^0-9]", "")) * 1024 / MIB;
       out.printf(
           Locale.ROOT,
-          "peak memory of this process: %d MiB (aim %d MiB: %s)%n",
+          "peak memory of this process: %d MiB (target %d MiB: %s)%n",
           mib,
           MEMORY_AIM_MIB,
-          mib <= MEMORY_AIM_MIB ? "reached" : "short");
+          mib <= MEMORY_AIM_MIB ? "met" : "missed");
     }
   }
 

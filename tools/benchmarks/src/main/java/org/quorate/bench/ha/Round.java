@@ -24,7 +24,7 @@ final class Round {
     return switch (question) {
       case Question.TakeLock take -> answers.with(take.lock(), LockAnswer.TAKEN);
       case Question.TakeCommandLines() -> answers.withCommandLines(List.of());
-      case Question.DoJob job -> throw new IllegalStateException("a CRM does no job: " + job);
+      case Question.DoJob job -> throw new IllegalStateException("a CRM runs no jobs: " + job);
     };
   }
 

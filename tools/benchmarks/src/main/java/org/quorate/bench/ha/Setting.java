@@ -81,7 +81,8 @@ final class Setting {
     boolean isLostEmpty =
         after.services().values().stream().noneMatch(s -> s.node().equals(fleet.lost()));
     if (started != size.services() || isLostEmpty != (what == Case.FAILURE)) {
-      throw new IllegalStateException("the round does not do what is to be measured: " + what);
+      throw new IllegalStateException(
+          "the round does not perform the operation to be measured: " + what);
     }
   }
 

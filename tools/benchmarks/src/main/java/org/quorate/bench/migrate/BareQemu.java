@@ -83,7 +83,7 @@ final class BareQemu implements Mover {
             .filter(word -> word.contains("/mnt/shared/images/"))
             .map(word -> word.replaceFirst(".*(/mnt/shared/images/[^\",]*).*", "$1"))
             .findFirst()
-            .orElseThrow(() -> new LabFailure("The guest's command line names no disk."));
+            .orElseThrow(() -> new LabFailure("The guest's command line has no disk."));
     run(on, List.of("mkdir", "-p", Path.of(disk).resolveSibling(".").normalize().toString()));
     run(on, List.of("truncate", "-s", "1G", disk));
     run(on, commandLine);

@@ -99,10 +99,10 @@ public final class MigrateBench {
     if (Libvirt.isInstalled()) {
       movers.add(Libvirt.on(paths, nodes, quorate));
     } else {
-      say("libvirt is not measured: install libvirt-daemon and libvirt-clients");
+      say("skipping libvirt: install libvirt-daemon and libvirt-clients");
     }
     say("");
-    say("medians of %d migrations; beside each figure what it is more than bare QMP's", rounds);
+    say("medians of %d migrations, each with its difference from bare QMP", rounds);
     say("  %-16s %10s  %10s  %-6s %10s  %9s", "", "total", "more", "times", "silence", "more");
     for (Guest guest : guests) {
       say("%s", guest);

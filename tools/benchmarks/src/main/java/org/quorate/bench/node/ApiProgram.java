@@ -157,7 +157,7 @@ public final class ApiProgram {
     say(Load.run("/version", 1, duration, w -> new Asking(port, i -> version)).measure());
     for (HttpsConnection connection : waiting) {
       if (connection.receive().status() != 401) {
-        throw new IllegalStateException("a ticket that nobody gave was taken");
+        throw new IllegalStateException("a forged ticket was accepted");
       }
       connection.close();
     }

@@ -137,7 +137,7 @@ final class FileOperations {
         int closed = calls.close(fd);
         int removed = calls.unlink(file);
         if (closed < 0 || removed < 0) {
-          throw new IllegalStateException(file + " cannot be removed");
+          throw new IllegalStateException("cannot remove " + file);
         }
         super.close();
       }

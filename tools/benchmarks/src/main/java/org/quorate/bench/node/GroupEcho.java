@@ -31,7 +31,7 @@ final class GroupEcho implements AutoCloseable {
     cpg = Cpg.connect(GROUP, new Deliveries(joined));
     cpg.join();
     if (!joined.await(WAIT_LIMIT_S, TimeUnit.SECONDS)) {
-      throw new CorosyncUnavailable("Corosync does not let the benchmark join its group.");
+      throw new CorosyncUnavailable("The benchmark cannot join its Corosync process group.");
     }
   }
 

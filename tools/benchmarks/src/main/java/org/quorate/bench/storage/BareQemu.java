@@ -98,7 +98,7 @@ final class BareQemu implements AutoCloseable {
 
   void await(String event) throws IOException, InterruptedException {
     if (qmp.await(one -> one.name().equals(event), LIMIT).isEmpty()) {
-      throw new IOException("QEMU did not tell of " + event);
+      throw new IOException("QEMU did not report " + event);
     }
   }
 

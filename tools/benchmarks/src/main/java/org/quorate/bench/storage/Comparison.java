@@ -52,7 +52,7 @@ record Comparison(String what, Work quorate, Work bare) {
     boolean reached = median(ours) <= most;
     out.printf(
         "%-34s %10.0f %10.0f %10.0f   %s%n",
-        what, median(ours), median(theirs), most, reached ? "reached" : "short");
+        what, median(ours), median(theirs), most, reached ? "met" : "missed");
     if (!later.isEmpty()) {
       out.printf("%-34s %10.0f%n", "  " + later, median(after));
     }

@@ -56,7 +56,7 @@ final class OtherNode implements Cluster, ReplicaHost {
 
   @Override
   public Target target(NodeName node) {
-    throw new IllegalStateException("nothing moves to node '" + node + "'");
+    throw new IllegalStateException("this benchmark does not migrate to node '" + node + "'");
   }
 
   @Override

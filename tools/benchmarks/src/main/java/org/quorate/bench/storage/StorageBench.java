@@ -95,8 +95,8 @@ public final class StorageBench {
    */
   public boolean run() throws Exception {
     out.println("Milliseconds, the median of " + rounds + " rounds; disks of " + SIZE_MIB + " MiB");
-    out.println("full of data. Aim: at most 1.1 times the bare time and 300 ms.");
-    out.printf("%n%-34s %10s %10s %10s%n", "", "Quorate", "bare", "aim");
+    out.println("full of data. Target: at most 1.1 times the bare time plus 300 ms.");
+    out.printf("%n%-34s %10s %10s %10s%n", "", "Quorate", "bare", "target");
     guests.creation().create(VM, Map.of("memory", "16", "virtio0", "one:0.25"), Progress.SILENT);
     Path disk = storages.path(volume());
     fill(disk);
@@ -158,7 +158,7 @@ public final class StorageBench {
             Optional.empty(),
             true);
     return new Comparison(
-            "clone a guest, whole",
+            "full clone of a guest",
             round -> {
               guests.clones().clone(VM, wish, Progress.SILENT);
               guests.driver().destroy(CLONE, true, false, Progress.SILENT);

@@ -23,8 +23,8 @@ class PhasesTest {
     assertThat(table).hasSize(6);
     assertThat(table.get(0)).contains("2 failovers");
     assertThat(table.get(1)).matches("membership changed +2.50 +2.40 +2.60 .*");
-    assertThat(table.get(4)).matches("restart called, in all +4.60 +3.90 +5.30 .*");
-    assertThat(table.get(5)).matches("guest alive, in all +8.10 +6.90 +9.30");
+    assertThat(table.get(4)).matches("total until restart +4.60 +3.90 +5.30 .*");
+    assertThat(table.get(5)).matches("total until guest is up +8.10 +6.90 +9.30");
   }
 
   @Test

@@ -80,10 +80,10 @@ public final class BareCluster implements AutoCloseable {
     try {
       Process holder = new ProcessBuilder(argv).inheritIO().start();
       nodes.add(new BareNode(plan, number, holder));
-      new Waiting(BarePlan.name(number), "what is printed above", NODE_LIMIT)
+      new Waiting(BarePlan.name(number), "the output above", NODE_LIMIT)
           .until(() -> Files.exists(own.resolve("ready")));
     } catch (IOException missing) {
-      throw new LabFailure("ip cannot be started: install iproute2.", missing);
+      throw new LabFailure("Cannot run ip: install iproute2.", missing);
     }
   }
 

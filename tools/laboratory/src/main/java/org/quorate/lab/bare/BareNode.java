@@ -110,7 +110,7 @@ public final class BareNode {
     try {
       return builder.start();
     } catch (IOException missing) {
-      throw new LabFailure("nsenter cannot be started: install util-linux.", missing);
+      throw new LabFailure("Cannot run nsenter: install util-linux.", missing);
     }
   }
 

@@ -39,7 +39,8 @@ public record BarePlan(Path directory, Path product, int size, Disk disk) {
   /** Refuses an impossible size. */
   public BarePlan {
     if (size < 1 || size > NODES_MAX) {
-      throw new LabFailure("There can be 1 to %d nodes, not %d.".formatted(NODES_MAX, size));
+      throw new LabFailure(
+          "The number of nodes must be 1 to %d, not %d.".formatted(NODES_MAX, size));
     }
   }
 

@@ -41,7 +41,7 @@ public final class Bmcs {
     List<ProcessId> orphans =
         Processes.of(paths.state()).stream().filter(Bmcs::isSimulator).toList();
     orphans.forEach(ProcessId::kill);
-    new Waiting("the end of the old BMCs", "ps -ef", END_LIMIT)
+    new Waiting("the old BMCs to exit", "ps -ef", END_LIMIT)
         .until(() -> orphans.stream().noneMatch(ProcessId::alive));
   }
 
@@ -83,7 +83,7 @@ public final class Bmcs {
     try {
       Files.writeString(Path.of("/proc/self/autogroup"), "-10");
     } catch (IOException none) {
-      Events.say("the BMCs share the processors with the nodes: " + none.getMessage());
+      Events.say("the BMCs share CPUs with the nodes: " + none.getMessage());
     }
   }
 

@@ -62,7 +62,7 @@ public final class Chassis {
       OutputStream out = client.getOutputStream();
       out.write(reply.getBytes(StandardCharsets.US_ASCII));
     } catch (IOException gone) {
-      Events.say("a BMC went away while it was answered: " + new InetSocketAddress(PORT));
+      Events.say("a BMC disconnected during a response: " + new InetSocketAddress(PORT));
     }
   }
 

@@ -115,7 +115,7 @@ public final class Formation {
     String pem =
         new Waiting("the certificate of " + node.name(), paths.logs(node).toString(), READY_LIMIT)
             .forValue(() -> certificate(node));
-    new Waiting("the port 8006 of " + node.name(), paths.logs(node).toString(), READY_LIMIT)
+    new Waiting("port 8006 of " + node.name(), paths.logs(node).toString(), READY_LIMIT)
         .until(() -> listens(node));
     try {
       byte[] der =
@@ -128,7 +128,7 @@ public final class Formation {
           .toUpperCase(Locale.ROOT);
     } catch (GeneralSecurityException broken) {
       throw new LabFailure(
-          "The certificate of %s cannot be read: %s.".formatted(node.name(), broken.getMessage()),
+          "Cannot read the certificate of %s: %s.".formatted(node.name(), broken.getMessage()),
           broken);
     }
   }
@@ -143,7 +143,7 @@ public final class Formation {
   /** Waits until every node answers on its port 8006. */
   public void waitForConsoles() {
     for (LabNode node : plan.nodes()) {
-      new Waiting("the port 8006 of " + node.name(), paths.logs(node).toString(), READY_LIMIT)
+      new Waiting("port 8006 of " + node.name(), paths.logs(node).toString(), READY_LIMIT)
           .until(() -> listens(node));
     }
   }

@@ -33,7 +33,7 @@ public final class NodeShell {
             .orElseThrow(
                 () ->
                     new LabFailure(
-                        "%s is off: './lab power %s on' starts it."
+                        "%s is off: start it with './lab power %s on'."
                             .formatted(node.name(), node.name())));
     List<String> argv = new ArrayList<>(List.of("nsenter", "-t", Long.toString(first.pid())));
     argv.addAll(List.of("--mount", "--uts", "--ipc", "--net", "--pid", "--"));

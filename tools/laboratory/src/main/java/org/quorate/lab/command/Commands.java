@@ -9,7 +9,8 @@ import picocli.CommandLine.ParameterException;
 /** All commands of {@code ./lab}. */
 @Command(
     name = "./lab",
-    description = "Several real nodes on one machine: a cluster to look at, and to hurt.",
+    description =
+        "Run a cluster of real nodes on one machine, for exploration and fault injection.",
     subcommands = {
       UpCommand.class,
       FetchCommand.class,
@@ -27,7 +28,7 @@ import picocli.CommandLine.ParameterException;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  ./lab demo                       a power cut, and the guest runs again elsewhere",
+      "  ./lab demo                       cut a node's power and watch its guest fail over",
       "  ./lab up                         three nodes",
       "  ./lab exec node1 -- pvecm status",
       "  ./lab power node2 off",
@@ -59,7 +60,7 @@ public final class Commands extends LabCommand {
     if (e instanceof LabFailure failure) {
       err.println("lab: " + failure.getMessage());
     } else {
-      err.println("lab: unexpected: " + e);
+      err.println("lab: unexpected error: " + e);
       e.printStackTrace(err);
     }
     return FAILED;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "console",
-    description = "Talk to a guest on its serial console; Ctrl-D leaves it.",
+    description = "Open a guest's serial console; press Ctrl-D to exit.",
     footerHeading = "%nExample:%n",
     footer = "  echo status | ./lab console 100")
 final class ConsoleCommand extends LabCommand {
@@ -26,7 +26,7 @@ final class ConsoleCommand extends LabCommand {
       arity = "0..1",
       paramLabel = "VMID",
       defaultValue = "100",
-      description = "The guest (default 100, the demo's).")
+      description = "The guest ID (default: 100, the demo guest).")
   int vmid = 100;
 
   @Override
@@ -40,7 +40,7 @@ final class ConsoleCommand extends LabCommand {
             .orElseThrow(
                 () ->
                     new LabFailure(
-                        "No node runs guest %d: './lab exec node1 -- qm list' shows the guests."
+                        "Guest %d is not running on any node: see './lab exec node1 -- qm list'."
                             .formatted(vmid)));
     try (GuestConsole console = GuestConsole.open(socket)) {
       Thread.ofPlatform().daemon().start(() -> show(console));
@@ -59,7 +59,7 @@ final class ConsoleCommand extends LabCommand {
       for (Optional<String> line = console.read(); line.isPresent(); line = console.read()) {
         out.println(line.get());
       }
-      out.println("lab: the guest's console ended.");
+      out.println("lab: the guest's console was closed.");
     } catch (IOException closed) {
       // The user left.
     }

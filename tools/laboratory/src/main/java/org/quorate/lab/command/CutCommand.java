@@ -14,13 +14,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cut",
     description =
-        "Cut a node's cluster cables in the switch. Storage and management go on, so that you can"
-            + " still see what the node does.",
+        "Cut a node's Corosync links in the switch. The storage and management networks stay"
+            + " up, so you can still observe the node.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./lab cut node1               isolate it: both Corosync links",
       "  ./lab cut node1 --link 0      only the first",
-      "  ./lab cut node1 --one-way     it hears the others, but nobody hears it"
+      "  ./lab cut node1 --one-way     it receives packets, but cannot send any"
     })
 final class CutCommand extends LabCommand {
   private static final Map<String, List<Network>> LINKS =
@@ -36,10 +36,10 @@ final class CutCommand extends LabCommand {
       names = "--link",
       paramLabel = "0|1|all",
       defaultValue = "all",
-      description = "Which Corosync link (default all).")
+      description = "The Corosync link to cut (default: all).")
   String link = "all";
 
-  @Option(names = "--one-way", description = "Lose only what the node sends.")
+  @Option(names = "--one-way", description = "Drop only the packets that the node sends.")
   boolean oneWay;
 
   @Override
@@ -47,7 +47,7 @@ final class CutCommand extends LabCommand {
     LabNode target = node(node);
     List<Network> networks = LINKS.get(link);
     if (networks == null) {
-      throw new LabFailure("There is no link '%s': choose --link 0, 1 or all.".formatted(link));
+      throw new LabFailure("Unknown link '%s': use --link 0, 1 or all.".formatted(link));
     }
     var unused = supervisor().status(); // refuses when the lab is not up
     List<Cut> cuts = networks.stream().map(network -> new Cut(target, network, oneWay)).toList();

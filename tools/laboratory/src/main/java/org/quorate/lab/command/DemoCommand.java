@@ -11,12 +11,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description =
-        "Cut the power of a node that runs a guest, and measure the failover. The node's BMC loses"
-            + " power too, so the PDUs prove that the node is off. Brings the lab up if needed.",
+        "Cut the power of a node that runs a guest, and measure the failover. The node's BMC"
+            + " loses power too, so the PDUs fence the node. Starts the lab if necessary.",
     footerHeading = "%nExamples:%n",
     footer = {"  ./lab demo", "  ./lab demo --crash"})
 final class DemoCommand extends LabCommand {
-  @Option(names = "--crash", description = "Crash the node instead; its BMC proves that it is off.")
+  @Option(
+      names = "--crash",
+      description = "Crash the node instead; it is then fenced through its BMC.")
   boolean crash;
 
   @Override

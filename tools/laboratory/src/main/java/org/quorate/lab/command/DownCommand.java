@@ -7,8 +7,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "down",
     description =
-        "Take the lab down: no process, namespace or mount is left. The nodes' disks stay for the"
-            + " next 'up'.",
+        "Stop the lab and remove its processes, namespaces and mounts. The nodes' disks are"
+            + " kept for the next 'up'.",
     footerHeading = "%nExample:%n",
     footer = "  ./lab down")
 final class DownCommand extends LabCommand {

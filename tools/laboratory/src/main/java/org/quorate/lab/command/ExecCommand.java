@@ -8,14 +8,18 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "exec",
-    description = "Run a command in a node, as root, and end with its exit code.",
+    description = "Run a command on a node as root, and exit with its exit code.",
     footerHeading = "%nExamples:%n",
     footer = {"  ./lab exec node1 -- pvecm status", "  ./lab exec node2 -- qm list"})
 final class ExecCommand extends LabCommand {
   @Parameters(index = "0", paramLabel = "NODE", description = "For example node1.")
   String node = "";
 
-  @Parameters(index = "1..*", arity = "1..*", paramLabel = "CMD", description = "After a '--'.")
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "CMD",
+      description = "The command and its arguments, after '--'.")
   List<String> command = List.of();
 
   @Override

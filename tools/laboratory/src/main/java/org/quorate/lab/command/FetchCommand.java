@@ -7,8 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "fetch",
     description =
-        "Fetch the kernel that the lab's guests boot, and nothing else: 'up' needs no network"
-            + " afterwards.",
+        "Download the kernel that the lab's guests boot, so that 'up' needs no network access.",
     footerHeading = "%nExample:%n",
     footer = "  ./lab fetch")
 final class FetchCommand extends LabCommand {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "heal",
-    description = "Mend the cables of a node; without one, of all nodes.",
+    description = "Restore the links of a node, or of all nodes if none is given.",
     footerHeading = "%nExamples:%n",
     footer = {"  ./lab heal", "  ./lab heal node1"})
 final class HealCommand extends LabCommand {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "logs",
     description =
-        "Show what a node's daemons say: corosync (which speaks to syslog), quorate-clusterfs,"
+        "Show the logs of a node's daemons: corosync (through syslog), quorate-clusterfs,"
             + " quorate-api, quorate-ha.",
     footerHeading = "%nExamples:%n",
     footer = {"  ./lab logs node1", "  ./lab logs node1 quorate-ha -f"})
@@ -32,7 +32,7 @@ final class LogsCommand extends LabCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "DAEMON",
-      description = "One of them (default all).")
+      description = "The daemon (default: all).")
   @Nullable String daemon;
 
   @Option(names = "-f", description = "Follow.")
@@ -62,7 +62,7 @@ final class LogsCommand extends LabCommand {
             .toList();
     if (chosen.isEmpty()) {
       throw new LabFailure(
-          "%s has no log of '%s': it has %s."
+          "%s has no log '%s'; available logs: %s."
               .formatted(
                   target.name(),
                   daemon == null ? "anything" : daemon,

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "nemesis",
     description =
-        "Hurt nodes under load and judge what their clients saw. It makes nodes of its own and does"
-            + " not touch those of './lab up'.",
+        "Inject faults under load and check the clients' history. Uses its own nodes, not"
+            + " those of './lab up'.",
     subcommands = {
       NemesisCommand.ClusterFs.class,
       NemesisCommand.Kills.class,
@@ -48,19 +48,22 @@ final class NemesisCommand extends LabCommand {
 
   /** What the runs have in common. */
   abstract static class Run extends LabCommand {
-    @Option(names = "--nodes", paramLabel = "N", description = "How many nodes (${DEFAULT-VALUE}).")
+    @Option(
+        names = "--nodes",
+        paramLabel = "N",
+        description = "Number of nodes (default: ${DEFAULT-VALUE}).")
     int nodes = 3;
 
     @Option(
         names = "--seed",
         paramLabel = "N",
-        description = "Repeats the choice of faults of an earlier run.")
+        description = "Repeat the fault sequence of an earlier run.")
     long seed = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
 
     @Option(
         names = "--history",
         paramLabel = "FILE",
-        description = "Where the history is written (.lab/nemesis.history).")
+        description = "The history file to write (default: .lab/nemesis.history).")
     Path history = paths.state().resolve("nemesis.history");
 
     abstract Outcome run() throws IOException, InterruptedException;
@@ -81,21 +84,21 @@ final class NemesisCommand extends LabCommand {
   @Command(
       name = "clusterfs",
       description =
-          "Clients on all nodes write, append and read in /etc/pve while daemons are killed and"
-              + " stopped, Corosync is killed, cables are cut, power fails and disks run full.",
+          "Clients on all nodes write, append and read in /etc/pve while daemons are killed"
+              + " and stopped, Corosync is killed, links are cut, power fails and disks fill up.",
       footerHeading = "%nExample:%n",
       footer = "  ./lab nemesis clusterfs --nodes 5 --minutes 10 --seed 7")
   static final class ClusterFs extends Run {
     @Option(
         names = "--minutes",
         paramLabel = "M",
-        description = "How long (${DEFAULT-VALUE}); fractions are allowed.")
+        description = "Duration in minutes (default: ${DEFAULT-VALUE}); fractions are allowed.")
     double minutes = 10;
 
     @Override
     Outcome run() throws IOException, InterruptedException {
       if (nodes < 3 || !(minutes > 0)) {
-        throw new LabFailure("The nemesis needs at least 3 nodes and some minutes.");
+        throw new LabFailure("The nemesis needs at least 3 nodes and a positive duration.");
       }
       Duration duration = Duration.ofMillis(Math.round(minutes * 60_000));
       return new NemesisRun(paths.product(), out::println).run(nodes, duration, seed, history);
@@ -105,15 +108,18 @@ final class NemesisCommand extends LabCommand {
   @Command(
       name = "kills",
       description =
-          "Kill quorate-clusterfs at random moments under load; each time it must come back with"
-              + " everything that was acknowledged.",
+          "Kill quorate-clusterfs at random times under load; after each restart it must have"
+              + " every acknowledged write.",
       footerHeading = "%nExamples:%n",
       footer = {
         "  ./lab nemesis kills --nodes 1 --times 200",
         "  ./lab nemesis kills --nodes 3 --times 50"
       })
   static final class Kills extends Run {
-    @Option(names = "--times", paramLabel = "N", description = "How often (${DEFAULT-VALUE}).")
+    @Option(
+        names = "--times",
+        paramLabel = "N",
+        description = "Number of kills (default: ${DEFAULT-VALUE}).")
     int times = 200;
 
     @Override
@@ -127,23 +133,23 @@ final class NemesisCommand extends LabCommand {
 
   @Command(
       name = "check",
-      description = "Judge a history that an earlier run wrote.",
+      description = "Check the history of an earlier run.",
       footerHeading = "%nExample:%n",
       footer = "  ./lab nemesis check .lab/nemesis.history")
   static final class Judge extends LabCommand {
-    @Parameters(index = "0", paramLabel = "FILE", description = "The history.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The history file.")
     Path file = Path.of("");
 
     @Override
     public Integer call() throws IOException {
       if (!Files.isRegularFile(file)) {
-        throw new LabFailure("There is no history at " + file + ": name the file of a run.");
+        throw new LabFailure(file + " does not exist: specify the history file of a run.");
       }
       try {
         Verdict verdict = Checker.check(HistoryText.parse(Files.readAllLines(file)));
         return verdict(verdict, file.toString());
       } catch (InvalidInput other) {
-        throw new LabFailure(file + " cannot be judged: " + other.getMessage() + ".", other);
+        throw new LabFailure("Cannot check " + file + ": " + other.getMessage() + ".", other);
       }
     }
   }
@@ -157,8 +163,8 @@ final class NemesisCommand extends LabCommand {
         .forEach(v -> System.out.println("BROKEN: " + v.check().promise() + ": " + v.what()));
     System.out.println(
         verdict.kept()
-            ? "All promises were kept."
-            : verdict.violations().size() + " times a promise was broken (" + replay + ").");
+            ? "All invariants hold."
+            : "Invariant violations: " + verdict.violations().size() + " (" + replay + ").");
     return verdict.kept() ? 0 : BROKEN;
   }
 }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "power",
     description = {
-      "Switch a node's power, or let the node fail. It stops at once, without a shutdown.",
+      "Switch a node's power or simulate a failure. The node stops immediately, without a shutdown.",
       "  off     the host is switched off; its BMC keeps running and reports 'off'",
       "  crash   the host hangs; its BMC keeps running and reports 'on'",
       "  unplug  the host and its BMC lose power; its PDU outlets stay on",
@@ -37,7 +37,10 @@ final class PowerCommand extends LabCommand {
   @Parameters(index = "0", paramLabel = "NODE", description = "For example node1.")
   String node = "";
 
-  @Parameters(index = "1", paramLabel = "off|crash|unplug|on|cycle", description = "What to do.")
+  @Parameters(
+      index = "1",
+      paramLabel = "off|crash|unplug|on|cycle",
+      description = "The power action.")
   Action action = Action.on;
 
   @Override

@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "shell",
-    description = "Open a shell in a node.",
+    description = "Open a shell on a node.",
     footerHeading = "%nExample:%n",
     footer = "  ./lab shell node1")
 final class ShellCommand extends LabCommand {

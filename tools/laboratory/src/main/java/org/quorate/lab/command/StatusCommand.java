@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "status",
-    description = "Show how every node stands: power, BMC, PDU outlets, watchdog, cluster.",
+    description = "Show the status of each node: power, BMC, PDU outlets, watchdog and quorum.",
     footerHeading = "%nExample:%n",
     footer = "  ./lab status")
 final class StatusCommand extends LabCommand {

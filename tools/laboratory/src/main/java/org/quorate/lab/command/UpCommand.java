@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "up",
     description =
-        "Bring the lab up: namespaces, BMCs, nodes, and a cluster formed with pvecm. A lab that was"
-            + " up before keeps its disks.",
+        "Start the lab: namespaces, BMCs, nodes, and a cluster formed with pvecm. The disks"
+            + " of an earlier lab are reused.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./lab up",
@@ -21,15 +21,18 @@ import picocli.CommandLine.Option;
       "  ./lab up --fresh --no-cluster   to form one in the console or with pvecm"
     })
 final class UpCommand extends LabCommand {
-  @Option(names = "--nodes", paramLabel = "N", description = "How many nodes, 1 to 9 (default 3).")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Number of nodes, 1 to 9 (default: 3).")
   @Nullable Integer nodes;
 
-  @Option(names = "--fresh", description = "Forget the nodes' disks and the shared storage first.")
+  @Option(names = "--fresh", description = "Delete the nodes' disks and the shared storage first.")
   boolean fresh;
 
   @Option(
       names = "--no-cluster",
-      description = "Leave each node on its own, as after the installation.")
+      description = "Leave the nodes standalone, as after installation.")
   boolean apart;
 
   @Override
@@ -41,7 +44,7 @@ final class UpCommand extends LabCommand {
     for (LabNode node : plan.nodes()) {
       progress.say("  %s  https://127.0.0.1:%d".formatted(node.name(), node.hostPort()));
     }
-    progress.say("The password of root is in " + paths.passwordFile() + ".");
+    progress.say("The root password is in " + paths.passwordFile() + ".");
     return 0;
   }
 }

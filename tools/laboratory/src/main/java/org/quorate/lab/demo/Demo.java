@@ -57,7 +57,7 @@ public final class Demo {
     new Formation(plan, paths, progress).waitForDaemons();
     new FenceDevices(plan, paths).awaitVerified();
     LabNode victim = plan.nodes().getFirst();
-    progress.step("removing what an earlier demo left", guest::remove);
+    progress.step("cleaning up after an earlier demo", guest::remove);
     progress.step(
         "guest " + HeartbeatGuest.VMID + " on " + victim.name() + " (qm create)",
         () -> guest.create(victim));
@@ -103,7 +103,7 @@ public final class Demo {
       progress.say(
           String.format(
               Locale.ROOT,
-              "  the network heard nothing of the guest for %.2f s",
+              "  the guest was unreachable on the network for %.2f s",
               (after.firstMs() - before.lastMs()) / 1000.0));
     }
   }
@@ -115,13 +115,13 @@ public final class Demo {
         GuestConsole.open(GuestConsole.socket(first.pid(), HeartbeatGuest.VMID))) {
       status = console.ask("status", "STATUS", CONSOLE_LIMIT);
     }
-    progress.say("The guest itself, on " + host.name() + ": " + status);
+    progress.say("The guest's own report, on " + host.name() + ": " + status);
     Matcher violations = VIOLATIONS.matcher(status);
     long onDisk = DiskRecord.read(guest.disk()).map(DiskRecord::violations).orElse(0L);
     if (!violations.find() || !violations.group(1).equals("0") || onDisk != 0) {
       throw new LabFailure(
-          "The guest saw writes of another instance to its disk; keep the lab as it is and look at"
-              + " './lab logs'.");
+          "The guest detected writes by another instance to its disk; leave the lab running"
+              + " and see './lab logs'.");
     }
     progress.say("Foreign writes to its disk: 0.");
   }

@@ -51,7 +51,7 @@ public final class Failover {
     Formation cluster = new Formation(plan, paths, progress);
     for (LabNode each : plan.nodes()) {
       new Waiting(
-              node.name() + " to rejoin, as " + each.name() + " sees it",
+              each.name() + " to report that " + node.name() + " has rejoined",
               "'./lab logs " + node.name() + "'",
               BOOT_LIMIT)
           .until(() -> cluster.members(each).online().size() == plan.size());

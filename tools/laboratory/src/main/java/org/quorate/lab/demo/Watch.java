@@ -73,14 +73,15 @@ final class Watch {
       lookAtDisk();
       if (System.nanoTime() > deadline) {
         throw new LabFailure(
-            "Waited %d s for guest %d to live again, in vain; what was seen:%n%s%nLook at './lab logs %s quorate-ha'."
+            ("Timed out after %d s waiting for guest %d to fail over; observed events:%n%s%nSee"
+                    + " './lab logs %s quorate-ha'.")
                 .formatted(limit.toSeconds(), vmid, text(), survivors.getFirst().name()));
       }
       Waiting.pause(PERIOD);
     }
     survivors.forEach(this::look);
     return new Recovery(
-        Objects.requireNonNull(host, "a guest that lives has a node"),
+        Objects.requireNonNull(host, "a running guest must have a node"),
         since(LOST),
         since(PROVEN),
         since(STARTED),
@@ -92,7 +93,8 @@ final class Watch {
     Mark mark = marks.get(key);
     if (mark == null) {
       throw new LabFailure(
-          "The guest lives again, and nothing was seen of this: %s%n%s".formatted(key, text()));
+          "The guest is running again, but these events were not observed: %s%n%s"
+              .formatted(key, text()));
     }
     return mark.atMs() - cutMs;
   }

@@ -58,14 +58,14 @@ public final class GuestConsole implements AutoCloseable {
       return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
       throw new LabFailure(
-          "The guest did not answer '%s' on its console within %d s."
+          "The guest did not respond to '%s' on its console within %d s."
               .formatted(line, limit.toSeconds()),
           late);
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new LabFailure("Interrupted while asking the guest.", interrupted);
+      throw new LabFailure("Interrupted while querying the guest.", interrupted);
     }
   }
 
@@ -77,7 +77,7 @@ public final class GuestConsole implements AutoCloseable {
           return;
         }
       }
-      answer.completeExceptionally(new IOException("the guest's console ended"));
+      answer.completeExceptionally(new IOException("the guest's console was closed"));
     } catch (IOException e) {
       answer.completeExceptionally(e);
     }

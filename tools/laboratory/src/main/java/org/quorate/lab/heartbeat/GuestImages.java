@@ -66,7 +66,7 @@ public final class GuestImages {
               .orElseThrow(
                   () ->
                       new LabFailure(
-                          "The package %s holds no kernel; remove %s and try again."
+                          "The package %s contains no kernel; remove %s and try again."
                               .formatted(META_PACKAGE, kernelTree)));
     }
     Path target = paths.shared().resolve("heartbeat");
@@ -130,7 +130,8 @@ public final class GuestImages {
 
   private static LabFailure noPackage() {
     return new LabFailure(
-        "apt knows no package %s, whose kernel the heartbeat guest boots: check the package sources of this machine."
+        ("apt cannot find the package %s, which has the heartbeat guest's kernel: check this"
+                + " machine's package sources.")
             .formatted(META_PACKAGE));
   }
 

@@ -7,9 +7,9 @@ public enum Check {
   /** A node shows what was acknowledged on it, or something later. */
   OWN_WRITES_ARE_SEEN("no read is older than the node's own acknowledged writes"),
   /** Nobody sees a value that was refused, or that nobody wrote, or not yet. */
-  NOTHING_FROM_NOWHERE("no refused or unwritten value is seen"),
+  NOTHING_FROM_NOWHERE("no rejected or unwritten value is read"),
   /** Each element of a list is there once, in the order of its client. */
-  APPENDED_ONCE("appended elements are there once and in order"),
+  APPENDED_ONCE("appended elements appear exactly once and in order"),
   /** All nodes hold the same files with the same content. */
   SAME_TREES("all nodes hold the same tree");
 

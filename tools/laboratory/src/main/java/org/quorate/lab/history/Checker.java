@@ -92,7 +92,7 @@ public final class Checker {
     examine(
         Check.NOTHING_FROM_NOWHERE,
         possible,
-        where + " shows '" + value + "': " + (change == null ? "nobody wrote it" : change));
+        where + " shows '" + value + "': " + (change == null ? "no client wrote it" : change));
   }
 
   private void tree(String node, Map<String, String> tree) {
@@ -116,7 +116,7 @@ public final class Checker {
       examine(
           Check.NO_LOST_ACKNOWLEDGED_WRITE,
           !older(held, last),
-          where + " holds '" + value + "': lost is the " + last);
+          where + " contains '" + value + "' and has lost the " + last);
     }
   }
 
@@ -128,7 +128,7 @@ public final class Checker {
       examine(
           Check.APPENDED_ONCE,
           places.putIfAbsent(element, at++) == null,
-          where + " holds '" + element + "' twice");
+          where + " contains '" + element + "' twice");
     }
     List<Operation> wanted = new ArrayList<>(changes.acknowledged());
     wanted.sort(Comparator.comparingLong(Operation::startNanos));
@@ -137,7 +137,8 @@ public final class Checker {
       Integer place = places.get(element.value());
       examine(Check.NO_LOST_ACKNOWLEDGED_WRITE, place != null, where + " has lost the " + element);
       if (place != null) {
-        examine(Check.APPENDED_ONCE, place > before, where + " holds too early the " + element);
+        examine(
+            Check.APPENDED_ONCE, place > before, where + " contains, out of order, the " + element);
         before = Math.max(before, place);
       }
     }

@@ -80,7 +80,7 @@ public final class KillRun {
     Thread.sleep(random.nextInt(LIFE_MILLIS_MAX));
     if (!victim.daemonAlive()) {
       throw new LabFailure(
-          "The daemon of %s ended before it was killed; look at its log.".formatted(victim.name()));
+          "The daemon of %s exited before it was killed; see its log.".formatted(victim.name()));
     }
     victim.killDaemon();
     victim.startDaemon();

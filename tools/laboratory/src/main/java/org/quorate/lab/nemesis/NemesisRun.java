@@ -117,7 +117,7 @@ public final class NemesisRun {
   private void restartEnded(BareCluster nodes) {
     for (BareNode node : nodes.nodes()) {
       if (!node.daemonAlive()) {
-        progress.accept(node.name() + ": the daemon had ended and is started again");
+        progress.accept(node.name() + ": the daemon had exited; restarting it");
         node.startDaemon();
       }
     }
@@ -132,7 +132,7 @@ public final class NemesisRun {
       restartEnded(nodes);
     }
     if (!together(nodes)) {
-      progress.accept("the nodes are not together after " + RECOVERY.toSeconds() + " s");
+      progress.accept("the cluster has not formed after " + RECOVERY.toSeconds() + " s");
     }
   }
 
@@ -152,8 +152,8 @@ public final class NemesisRun {
       restartEnded(nodes);
     }
     throw new LabFailure(
-        "The nodes do not take writes %d s after the last fault was healed: this is a failure of"
+        "The nodes do not accept writes %d s after the last fault was healed, which is"
                 .formatted(SETTLE_LIMIT.toSeconds())
-            + " its own; look at their logs.");
+            + " itself a failure; see their logs.");
   }
 }

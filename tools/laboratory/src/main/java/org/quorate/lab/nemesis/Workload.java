@@ -38,7 +38,7 @@ final class Workload implements AutoCloseable {
         Files.createFile(directory.resolve(Client.register(i)));
       }
     } catch (IOException failed) {
-      throw new LabFailure("The nodes do not take files: " + failed + ".", failed);
+      throw new LabFailure("The nodes do not accept writes: " + failed + ".", failed);
     }
     int number = 0;
     for (BareNode node : nodes.nodes()) {
@@ -67,7 +67,7 @@ final class Workload implements AutoCloseable {
       }
       return tree;
     } catch (IOException | UncheckedIOException failed) {
-      throw new LabFailure(node.name() + " cannot be read: " + failed + ".", failed);
+      throw new LabFailure("Cannot read " + node.name() + ": " + failed + ".", failed);
     }
   }
 

@@ -88,7 +88,7 @@ public final class DelayedLine implements AutoCloseable {
           .ifPresent(
               running -> {
                 var unused = running.destroy();
-                new Waiting("the end of " + pid, "ps", END_LIMIT).until(() -> !running.isAlive());
+                new Waiting(pid + " to exit", "ps", END_LIMIT).until(() -> !running.isAlive());
               });
     }
     var unused = Command.of("rm", "-rf", "--", directory.toString()).run();

@@ -63,7 +63,7 @@ public final class PduServer {
           socket.send(packet);
         }
       } catch (IOException | LabFailure failed) {
-        Events.say(pdu.deviceName() + " did not answer a request: " + failed.getMessage());
+        Events.say(pdu.deviceName() + " did not respond to a request: " + failed.getMessage());
       }
     }
   }

@@ -39,7 +39,7 @@ public record LabPlan(int size) {
   public LabPlan {
     if (size < 1 || size > NODES_MAX) {
       throw new LabFailure(
-          "A lab has 1 to " + NODES_MAX + " nodes, not " + size + ": choose --nodes.");
+          "The number of nodes must be 1 to " + NODES_MAX + ", not " + size + ": change --nodes.");
     }
   }
 

@@ -167,7 +167,7 @@ public final class FileCalls implements AutoCloseable {
   }
 
   private static IllegalStateException impossible(Throwable t) {
-    return new IllegalStateException("a system call could not be made", t);
+    return new IllegalStateException("cannot invoke a system call", t);
   }
 
   /** Frees the buffers. */

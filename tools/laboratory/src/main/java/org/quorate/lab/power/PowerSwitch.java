@@ -106,7 +106,7 @@ public final class PowerSwitch {
         () -> {
           if (!isOn(node)) {
             throw new LabFailure(
-                "%s is off and cannot crash: './lab power %s on' starts it."
+                "%s is off and cannot crash: start it with './lab power %s on'."
                     .formatted(node.name(), node.name()));
           }
           state(node).setCrashed(true);
@@ -194,7 +194,7 @@ public final class PowerSwitch {
     // machine does.
     cables.portsDown(node);
     first.get().kill();
-    new Waiting("the end of " + node.name(), "/proc/" + first.get().pid(), END_LIMIT)
+    new Waiting(node.name() + " to exit", "/proc/" + first.get().pid(), END_LIMIT)
         .until(() -> !first.get().alive());
   }
 

@@ -74,7 +74,7 @@ public record Command(
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly().waitFor();
-        return new Finished(this, TIMED_OUT, "", "no end within " + limit.toSeconds() + " s");
+        return new Finished(this, TIMED_OUT, "", "timed out after " + limit.toSeconds() + " s");
       }
       return new Finished(this, process.exitValue(), out.join(), err.join());
     } catch (IOException missing) {
@@ -139,7 +139,7 @@ public record Command(
               String.join(" ", command.argv()),
               command.place(),
               code,
-              said.isEmpty() ? "it said nothing." : said);
+              said.isEmpty() ? "no output." : said);
     }
   }
 }

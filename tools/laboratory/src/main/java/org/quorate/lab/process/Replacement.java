@@ -39,7 +39,7 @@ public final class Replacement {
       MemorySegment program = arena.allocateFrom(argv.getFirst());
       int failed = (int) function(linker, "execvp", twoAddresses).invokeExact(program, words);
       return new LabFailure(
-          "'%s' cannot be started (%d, %d): is it installed?"
+          "Cannot run '%s' (%d, %d): check that it is installed."
               .formatted(argv.getFirst(), failed, masked));
     } catch (RuntimeException | Error e) {
       throw e;

@@ -40,7 +40,7 @@ public record Waiting(String subject, String lookAt, Duration limit) {
       }
       if (System.nanoTime() > deadline) {
         throw new LabFailure(
-            "Waited %d s for %s in vain; look at %s."
+            "Timed out after %d s waiting for %s; see %s."
                 .formatted(limit.toSeconds(), subject, lookAt));
       }
       // A command in a node costs what the nodes need to get on: long waits ask less often.

@@ -70,7 +70,7 @@ public final class BringUp {
     Requirements.checkAlone(paths);
     LabPlan plan = plan(nodes, fresh);
     if (!fresh && isUp(plan)) {
-      progress.say("The lab is up already: " + plan.size() + " nodes.");
+      progress.say("The lab is already up: " + plan.size() + " nodes.");
       return plan;
     }
     if (fresh) {
@@ -197,15 +197,14 @@ public final class BringUp {
             .orElseThrow(
                 () ->
                     new LabFailure(
-                        "%s did not boot; look at %s."
-                            .formatted(node.name(), paths.console(node))));
+                        "%s did not boot; see %s.".formatted(node.name(), paths.console(node))));
     // /proc/PID/root shows the node's files to the host.
     Path started = Path.of("/proc/" + first.pid() + "/root/run/lab/started");
     new Waiting("the services of " + node.name(), paths.logs(node).toString(), INIT_LIMIT)
         .until(() -> Files.exists(started) || !first.alive());
     if (!first.alive()) {
       throw new LabFailure(
-          "%s went off while it booted; look at %s.".formatted(node.name(), paths.console(node)));
+          "%s powered off while booting; see %s.".formatted(node.name(), paths.console(node)));
     }
   }
 }

@@ -23,14 +23,15 @@ public final class LabState {
           : Optional.empty();
     } catch (IOException | JacksonException broken) {
       throw new LabFailure(
-          "%s is broken: './lab up --fresh' makes a new lab.".formatted(paths.planFile()), broken);
+          "%s is invalid: create a new lab with './lab up --fresh'.".formatted(paths.planFile()),
+          broken);
     }
   }
 
   /** The plan; a failure with the remedy when there is no lab. */
   public static LabPlan require(LabPaths paths) {
     return load(paths)
-        .orElseThrow(() -> new LabFailure("There is no lab yet: make one with './lab up'."));
+        .orElseThrow(() -> new LabFailure("There is no lab yet: create one with './lab up'."));
   }
 
   /** Remembers {@code plan}. */

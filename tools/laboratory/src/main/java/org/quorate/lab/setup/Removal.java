@@ -68,7 +68,7 @@ public final class Removal {
   private boolean killAll() {
     List<ProcessId> mine = mine();
     mine.forEach(ProcessId::kill);
-    new Waiting("the end of the lab's processes", "ps -ef", END_LIMIT)
+    new Waiting("the lab's processes to exit", "ps -ef", END_LIMIT)
         .until(
             () -> {
               List<ProcessId> left = mine();
@@ -144,7 +144,7 @@ public final class Removal {
   static void checkSize(LabPlan existing, LabPlan wanted) {
     if (existing.size() != wanted.size()) {
       throw new LabFailure(
-          "This lab has %d nodes, not %d: add --fresh to make a new one."
+          "This lab has %d nodes, not %d: add --fresh to create a new one."
               .formatted(existing.size(), wanted.size()));
     }
   }

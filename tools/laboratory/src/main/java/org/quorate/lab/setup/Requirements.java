@@ -27,7 +27,8 @@ public final class Requirements {
     for (String device : new String[] {"/dev/fuse", "/dev/net/tun"}) {
       if (!Files.exists(Path.of(device))) {
         throw new LabFailure(
-            "This machine has no %s: load the kernel module (modprobe %s), or give the container the device."
+            ("This machine has no %s: load the kernel module (modprobe %s), or pass the device to"
+                    + " the container.")
                 .formatted(device, device.equals("/dev/fuse") ? "fuse" : "tun"));
       }
     }
@@ -38,7 +39,8 @@ public final class Requirements {
             .run();
     if (!tried.ok()) {
       throw new LabFailure(
-          "This machine does not let root make namespaces and mounts (%s): run the lab on a host, or in a privileged container."
+          ("Root cannot create namespaces and mounts on this machine (%s): run the lab on a"
+                  + " host, or in a privileged container.")
               .formatted(tried.err().strip()));
     }
   }
@@ -46,7 +48,7 @@ public final class Requirements {
   /** Refuses anyone but root. */
   public static void checkRoot() {
     if (!System.getProperty("user.name").equals("root")) {
-      throw new LabFailure("The lab makes namespaces and needs root: run it as root or with sudo.");
+      throw new LabFailure("The lab needs root to create namespaces: run it as root or with sudo.");
     }
   }
 
@@ -56,7 +58,8 @@ public final class Requirements {
         .ifPresent(
             other -> {
               throw new LabFailure(
-                  "Another lab runs on this machine (its state is in %s): stop it first with its './lab down'."
+                  ("Another lab is running on this machine (its state is in %s): stop it first with its"
+                          + " './lab down'.")
                       .formatted(other));
             });
   }
@@ -83,7 +86,8 @@ public final class Requirements {
         probe.setReuseAddress(true);
       } catch (IOException taken) {
         throw new LabFailure(
-            "Port %d on 127.0.0.1, which leads to %s, is in use: stop what listens there (ss -ltnp 'sport = :%d' names it)."
+            ("Port %d on 127.0.0.1, which is forwarded to %s, is in use: stop the process that"
+                    + " listens on it (see ss -ltnp 'sport = :%d').")
                 .formatted(node.hostPort(), node.name(), node.hostPort()),
             taken);
       }

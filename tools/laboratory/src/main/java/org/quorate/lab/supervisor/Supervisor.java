@@ -126,11 +126,11 @@ public final class Supervisor {
       String reply = JSON.writeValueAsString(reply(request)) + "\n";
       client.write(ByteBuffer.wrap(reply.getBytes(StandardCharsets.UTF_8)));
       if (request.operation() == Request.Operation.STOP) {
-        Events.say("supervisor ends");
+        Events.say("supervisor exits");
         Runtime.getRuntime().halt(0);
       }
     } catch (IOException | JacksonException broken) {
-      Events.say("a client of the supervisor was cut short: " + broken.getMessage());
+      Events.say("a supervisor client disconnected: " + broken.getMessage());
     }
   }
 

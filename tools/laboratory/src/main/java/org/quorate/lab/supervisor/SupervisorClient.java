@@ -75,7 +75,7 @@ public final class SupervisorClient {
       return reply;
     } catch (IOException | JacksonException e) {
       throw new LabFailure(
-          "The lab's supervisor does not answer (%s); look at %s, or './lab down' and './lab up'."
+          "The lab's supervisor does not respond (%s); see %s, or run './lab down' and './lab up'."
               .formatted(e.getMessage(), paths.supervisorLog()),
           e);
     }

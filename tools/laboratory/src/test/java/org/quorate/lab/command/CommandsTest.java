@@ -69,7 +69,7 @@ class CommandsTest {
   @Test
   void withoutALabTheRemedyIsUp() {
     assertThat(run(1, "power", "node1", "off"))
-        .isEqualToIgnoringNewLines("lab: There is no lab yet: make one with './lab up'.");
+        .isEqualToIgnoringNewLines("lab: There is no lab yet: create one with './lab up'.");
   }
 
   @Test
@@ -81,18 +81,21 @@ class CommandsTest {
   @Test
   void anUnknownLinkIsRefusedWithTheKnownOnes() throws Exception {
     Files.writeString(state.resolve("lab.json"), "{\"size\":3}");
-    assertThat(run(1, "cut", "node1", "--link", "7")).contains("choose --link 0, 1 or all");
+    assertThat(run(1, "cut", "node1", "--link", "7")).contains("use --link 0, 1 or all");
   }
 
   @Test
   void aNodeThatIsOffSaysHowToStartIt() throws Exception {
     Files.writeString(state.resolve("lab.json"), "{\"size\":3}");
-    assertThat(run(1, "exec", "node1", "--", "true")).contains("'./lab power node1 on' starts it");
+    assertThat(run(1, "exec", "node1", "--", "true"))
+        .contains("start it with './lab power node1 on'");
   }
 
   @Test
   void aBrokenStateFileNamesTheRemedy() throws Exception {
     Files.writeString(state.resolve("lab.json"), "{");
-    assertThat(run(1, "status")).contains("'./lab up --fresh' makes a new lab").hasLineCount(1);
+    assertThat(run(1, "status"))
+        .contains("create a new lab with './lab up --fresh'")
+        .hasLineCount(1);
   }
 }

@@ -31,7 +31,7 @@ class CommandTest {
   @Test
   void aFailureSomewhereElseSaysWhere() {
     assertThatThrownBy(() -> Command.of("false").by(List.of("env"), " on node1").check())
-        .hasMessage("'false' failed on node1 with code 1: it said nothing.");
+        .hasMessage("'false' failed on node1 with code 1: no output.");
   }
 
   @Test
@@ -49,6 +49,6 @@ class CommandTest {
   void aWaitInVainSaysWhatForAndWhereToLook() {
     Waiting waiting = new Waiting("a miracle", "the sky", Duration.ofMillis(1));
     assertThatThrownBy(() -> waiting.forValue(Optional::empty))
-        .hasMessage("Waited 0 s for a miracle in vain; look at the sky.");
+        .hasMessage("Timed out after 0 s waiting for a miracle; see the sky.");
   }
 }

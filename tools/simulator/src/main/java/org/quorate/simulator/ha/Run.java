@@ -293,7 +293,7 @@ public final class Run {
   private void settle() {
     long goodSinceMs = -1;
     long deadline = HEALED_AT_MS + SETTLES_WITHIN_MS;
-    List<String> unsettled = List.of("nobody looked");
+    List<String> unsettled = List.of("not checked yet");
     while (violation.isEmpty()
         && world.schedule.nowMs() < deadline
         && (goodSinceMs < 0 || world.schedule.nowMs() - goodSinceMs < SETTLED_MS)) {
@@ -348,7 +348,7 @@ public final class Run {
     List<String> wrong = new ArrayList<>();
     ManagerStatus status = world.managerStatus();
     if (world.ordersWait()) {
-      wrong.add("orders wait");
+      wrong.add("commands are pending");
     }
     if (status.disarm() != null) {
       wrong.add("disarmed");

@@ -51,7 +51,7 @@ final class Json {
   static String text(JsonNode object, String name) {
     JsonNode value = member(object, name);
     if (!value.isString()) {
-      throw new InvalidInput("the member '" + name + "' must be a text");
+      throw new InvalidInput("the member '" + name + "' must be a string");
     }
     return value.asString();
   }

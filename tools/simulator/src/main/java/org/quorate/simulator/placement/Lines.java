@@ -15,7 +15,7 @@ final class Lines {
     expected.forEach(surplus::remove);
     List<String> differences = new ArrayList<>();
     missing.forEach(line -> differences.add(what + " lacks " + line));
-    surplus.forEach(line -> differences.add(what + " has too much: " + line));
+    surplus.forEach(line -> differences.add(what + " has extra entries: " + line));
     if (differences.isEmpty() && !expected.equals(actual)) {
       differences.add(what + " is in another order: " + actual + " instead of " + expected);
     }

@@ -83,7 +83,7 @@ final class RuleSetCase {
       case ResourceAffinityRule.TYPE ->
           new ResourceAffinityRule(
               id, resources, Affinity.parse(Json.text(json, "affinity")), disabled, null);
-      default -> throw new InvalidInput("'" + Quoted.of(type) + "' is not a type of rule");
+      default -> throw new InvalidInput("'" + Quoted.of(type) + "' is not a rule type");
     };
   }
 

@@ -74,7 +74,7 @@ final class Commands {
         default -> throw unknown(command);
       }
     } catch (IndexOutOfBoundsException few) {
-      throw cannot(command, "something is missing");
+      throw cannot(command, "an argument is missing");
     } catch (InvalidInput | ScenarioError | NumberFormatException bad) {
       throw cannot(command, String.valueOf(bad.getMessage()));
     }
@@ -85,7 +85,7 @@ final class Commands {
   }
 
   private static ScenarioError unknown(String command) {
-    return new ScenarioError("'" + command.split(" ")[0] + "' is not a command with these words");
+    return new ScenarioError("'" + command.split(" ")[0] + "' is not a valid command");
   }
 
   private NodeName node(List<String> words) {
@@ -182,7 +182,7 @@ final class Commands {
     boolean free =
         store.service(sid).state() == RequestedState.IGNORED || store.managerStatus.leavesAlone();
     if (!free) {
-      throw new ScenarioError(sid + " is managed; only an ignored service is moved by hand");
+      throw new ScenarioError(sid + " is managed; only an ignored service can be moved manually");
     }
     store.change(sid, entry -> entry.withNode(target));
   }

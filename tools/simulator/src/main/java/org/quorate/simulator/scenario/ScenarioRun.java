@@ -116,7 +116,7 @@ public final class ScenarioRun {
     } else if (kind == ShutdownRequest.Kind.POWER_OFF_NODE) {
       commands.execute(Commands.Source.SHUTDOWN, "power " + node + " off");
     } else if (!daemons.crmStop) {
-      throw new ScenarioError("the CRM of " + node + " has ended by itself");
+      throw new ScenarioError("the CRM of " + node + " exited unexpectedly");
     }
     daemons.crmStop = false;
   }
@@ -148,7 +148,7 @@ public final class ScenarioRun {
     } else if (kind == ShutdownRequest.Kind.POWER_OFF_NODE) {
       commands.execute(Commands.Source.SHUTDOWN, "crm " + node + " stop");
     } else {
-      throw new ScenarioError("the LRM of " + node + " has ended by itself");
+      throw new ScenarioError("the LRM of " + node + " exited unexpectedly");
     }
   }
 

@@ -159,7 +159,7 @@ final class ScenarioText {
             throw new InvalidInput("'" + Quoted.of(words.getFirst()) + "' is not a statement");
       }
     } catch (IndexOutOfBoundsException few) {
-      throw new InvalidInput("line " + number + ": something is missing in '" + line + "'");
+      throw new InvalidInput("line " + number + ": an argument is missing in '" + line + "'");
     } catch (InvalidInput | NumberFormatException bad) {
       throw new InvalidInput("line " + number + ": " + bad.getMessage());
     }

@@ -23,7 +23,7 @@ final class Sentences {
                   ? "ordered: " + f.get("command")
                   : "by " + f.get("source") + ": " + f.get("command");
           case "watchdog_expired" ->
-              f.get("subject") + "'s watchdog was not fed for 60 s and has cut its power";
+              f.get("subject") + "'s watchdog was not fed for 60 s and powered it off";
           case "daemon_state" ->
               "the "
                   + event.actor().toUpperCase(Locale.ROOT)
@@ -35,8 +35,9 @@ final class Sentences {
           case "node_state" -> f.get("subject") + ": " + f.get("from") + " → " + f.get("to");
           case "notification" ->
               Objects.equals(f.get("kind"), "fence_start")
-                  ? f.get("subject") + " is to be fenced: it was not seen for 60 s"
-                  : f.get("subject") + " is fenced: its lock ran out, so its guests are free";
+                  ? f.get("subject") + " must be fenced: it has been offline for 60 s"
+                  : f.get("subject")
+                      + " is fenced: its lock expired, so its guests can be recovered";
           case "service_state" ->
               f.get("service")
                   + ": "
@@ -48,21 +49,24 @@ final class Sentences {
               f.get("service") + " is recovered from " + f.get("from") + " to " + f.get("to");
           case "placement" ->
               f.get("service")
-                  + " is to "
+                  + " is requested to "
                   + f.get("action")
                   + " to "
                   + f.get("to")
-                  + (Objects.equals(f.get("origin"), "command") ? ", as ordered" : "");
+                  + (Objects.equals(f.get("origin"), "command") ? ", by a manual command" : "");
           case "start_rebalance" ->
-              f.get("service") + " is best started on " + f.getOrDefault("to", "no node");
+              "the best node to start "
+                  + f.get("service")
+                  + " on is "
+                  + f.getOrDefault("to", "no node");
           case "auto_rebalance" ->
-              "load is uneven ("
+              "the load is imbalanced ("
                   + f.get("imbalance_before")
                   + "): "
                   + f.get("service")
-                  + " goes to "
+                  + " migrates to "
                   + f.get("to")
-                  + ", which leaves "
+                  + ", which reduces the imbalance to "
                   + f.get("imbalance_after");
           case "maintenance_return" ->
               f.get("service") + " returns to " + f.get("to") + " after its maintenance";

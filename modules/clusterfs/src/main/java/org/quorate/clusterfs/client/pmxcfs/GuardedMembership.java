@@ -64,17 +64,17 @@ final class GuardedMembership {
     acting = missing.isEmpty() ? present : Set.of();
     if (!missing.equals(said)) {
       said = missing;
-      say.accept(missing.isEmpty() ? "nobody is waited for any more" : sentence(missing));
+      say.accept(missing.isEmpty() ? "no longer waiting for any node" : sentence(missing));
     }
     return missing.isEmpty() ? now : now.withoutQuorum();
   }
 
   private static String sentence(Set<NodeName> missing) {
     String names = missing.stream().map(NodeName::value).collect(Collectors.joining(" and "));
-    return "this node has quorum by the quorum device alone, and "
+    return "this node has quorum only through the QDevice, and "
         + names
-        + " may have gone on without it: no guest is started here before that is back, or '"
-        + "quorate ha without NODE' says that it is off";
+        + " may have kept running without it: no guest is started here until that node"
+        + " rejoins, or 'quorate ha without NODE' confirms that it is powered off";
   }
 
   /** Writes down who acts, when that changed; tried again at the next look. */
@@ -86,7 +86,7 @@ final class GuardedMembership {
     try {
       write(file, now);
     } catch (IOException later) {
-      LOG.debug("who acts is not written down: {}", later.getMessage());
+      LOG.debug("cannot record the active nodes: {}", later.getMessage());
     }
   }
 

@@ -57,7 +57,7 @@ final class LockTable {
 
   Optional<LockHolder> holder(String path) throws IOException {
     if (!path.startsWith(LOCKS) || path.indexOf('/', LOCKS.length()) >= 0) {
-      throw new InvalidInput("'" + path + "' is no lock: locks are directories in " + LOCKS);
+      throw new InvalidInput("'" + path + "' is not a lock: locks are directories in " + LOCKS);
     }
     return Files.isDirectory(etcPve.resolve(path))
         ? recorded(path.substring(LOCKS.length()))
@@ -84,7 +84,7 @@ final class LockTable {
       }
     } catch (SQLException failed) {
       throw new IOException(
-          "who holds " + LOCKS + name + " is not known: " + failed.getMessage(), failed);
+          "cannot determine the holder of " + LOCKS + name + ": " + failed.getMessage(), failed);
     }
   }
 
@@ -138,7 +138,7 @@ final class LockTable {
     try {
       Files.setLastModifiedTime(lock, FileTime.from(Instant.EPOCH));
     } catch (IOException refused) {
-      LOG.debug("asked to drop {}: {}", lock, refused.getMessage());
+      LOG.debug("requested the release of {}: {}", lock, refused.getMessage());
     }
   }
 }

@@ -66,13 +66,13 @@ public final class PmxcfsClient implements ClusterDaemon {
    */
   public void withoutNode(NodeName off, ClusterInfo info) throws IOException {
     if (info.node(off).filter(ClusterNode::member).isPresent()) {
-      throw new InvalidInput("'" + off + "' is here: there is nothing to go on without");
+      throw new InvalidInput("'" + off + "' is online, so it cannot be confirmed as powered off");
     }
     LastActiveNodes last = new FilePoller(etcPve, List.of()).look().lastActed();
     Set<NodeName> rest =
         new TreeSet<>(last.nodes().isEmpty() ? last.votes().keySet() : last.nodes());
     if (!rest.remove(off)) {
-      throw new InvalidInput("nobody waits for '" + off + "'");
+      throw new InvalidInput("this node is not waiting for '" + off + "'");
     }
     rest.add(info.node());
     GuardedMembership.write(etcPve.resolve(LastActiveNodes.PATH), rest);

@@ -146,7 +146,7 @@ final class PmxcfsEvents implements ClusterDaemon.Events {
     try {
       events.execute(work);
     } catch (RejectedExecutionException closed) {
-      LOG.debug("an event came after the end");
+      LOG.debug("an event arrived after the stream was closed");
     }
   }
 
@@ -199,7 +199,7 @@ final class PmxcfsEvents implements ClusterDaemon.Events {
     try {
       listener.accept(event);
     } catch (RuntimeException bug) {
-      LOG.error("a watcher failed on {}; the stream goes on", event, bug);
+      LOG.error("a watcher failed on {}; the event stream continues", event, bug);
     }
   }
 

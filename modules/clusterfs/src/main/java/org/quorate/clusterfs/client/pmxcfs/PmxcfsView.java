@@ -73,7 +73,7 @@ public final class PmxcfsView implements ClusterView {
       throw new Refused("interrupted");
     } catch (ExecutionException | TimeoutException silent) {
       throw new Refused(
-          "the cluster file system does not answer: 'systemctl status pve-cluster' says why");
+          "the cluster file system is not responding: see 'systemctl status pve-cluster'");
     }
   }
 

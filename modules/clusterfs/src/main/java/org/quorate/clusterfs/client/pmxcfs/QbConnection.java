@@ -48,7 +48,7 @@ final class QbConnection implements AutoCloseable {
     MemorySegment connection = functions.connect();
     if (connection.equals(MemorySegment.NULL)) {
       throw new IOException(
-          "the cluster file system does not answer: 'systemctl status pve-cluster' says why");
+          "the cluster file system does not respond: see 'systemctl status pve-cluster'");
     }
     return new QbConnection(functions, connection);
   }
@@ -71,7 +71,7 @@ final class QbConnection implements AutoCloseable {
       MemorySegment answer = arena.allocate(MESSAGE_MAX, 8);
       long received = functions.ask(connection, vector, answer);
       if (received < ANSWER_HEADER) {
-        throw new IOException("the cluster file system gave no answer: errno " + -received);
+        throw new IOException("the cluster file system did not respond: errno " + -received);
       }
       byte[] bytes = answer.asSlice(0, received).toArray(JAVA_BYTE);
       return new Answer(
@@ -134,7 +134,7 @@ final class QbConnection implements AutoCloseable {
     }
 
     private static IllegalStateException failed(Throwable impossible) {
-      return new IllegalStateException("a function of libqb could not be called", impossible);
+      return new IllegalStateException("cannot call a libqb function", impossible);
     }
   }
 }

@@ -30,7 +30,7 @@ final class StatusService {
 
   void set(String key, byte[] value) throws IOException {
     if (value.length > VALUE_MAX) {
-      throw new InvalidInput("a status value has at most " + VALUE_MAX + " bytes");
+      throw new InvalidInput("a status value must not exceed " + VALUE_MAX + " bytes");
     }
     ByteArrayOutputStream request = new ByteArrayOutputStream();
     request.writeBytes(field(key));
@@ -70,14 +70,14 @@ final class StatusService {
   private static byte[] field(String name) {
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
     if (bytes.length >= NAME_FIELD) {
-      throw new InvalidInput("'" + name + "' is too long for a status value's name");
+      throw new InvalidInput("'" + name + "' is too long for a status key");
     }
     return Arrays.copyOf(bytes, NAME_FIELD);
   }
 
   private static byte[] accepted(QbConnection.Answer answer) throws IOException {
     if (answer.errno() != 0) {
-      throw new IOException("the cluster file system refused it: errno " + answer.errno());
+      throw new IOException("the cluster file system refused the request: errno " + answer.errno());
     }
     return answer.data();
   }

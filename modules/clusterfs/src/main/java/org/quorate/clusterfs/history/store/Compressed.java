@@ -41,13 +41,13 @@ final class Compressed implements AutoCloseable {
       while (filled < size) {
         int n = inflater.inflate(content, filled, size - filled);
         if (n == 0) {
-          throw new IOException("a content in the history is damaged: it ends too soon");
+          throw new IOException("a history entry is damaged: it is truncated");
         }
         filled += n;
       }
       return content;
     } catch (DataFormatException damaged) {
-      throw new IOException("a content in the history is damaged", damaged);
+      throw new IOException("a history entry is damaged", damaged);
     }
   }
 

@@ -114,7 +114,7 @@ public final class History implements AutoCloseable {
     CompletableFuture<T> answer = new CompletableFuture<>();
     String why = off;
     if (why != null) {
-      throw new IOException("the history is off: " + why);
+      throw new IOException("the history is disabled: " + why);
     }
     try {
       if (!queue.offer(new Asked<>(question, answer), ANSWER_LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -125,7 +125,7 @@ public final class History implements AutoCloseable {
       throw new IOException(
           failed.getCause() == null ? "" : failed.getCause().getMessage(), failed);
     } catch (TimeoutException slow) {
-      throw new IOException("the history gave no answer in time: try again", slow);
+      throw new IOException("the history did not respond in time: try again", slow);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", stop);
@@ -149,7 +149,7 @@ public final class History implements AutoCloseable {
     } catch (InterruptedException stop) {
       LOG.debug("the history was stopped");
     }
-    off = off == null ? "the daemon stops" : off;
+    off = off == null ? "the daemon is stopping" : off;
     refuseAll();
   }
 
@@ -165,7 +165,7 @@ public final class History implements AutoCloseable {
       store.add(revisions.all());
     } catch (IOException failed) {
       if (off == null) {
-        LOG.error("changes are not recorded in the history for now: {}", failed.getMessage());
+        LOG.error("changes are temporarily not recorded in the history: {}", failed.getMessage());
       }
       off = String.valueOf(failed.getMessage());
     }
@@ -180,7 +180,8 @@ public final class History implements AutoCloseable {
         throw damaged; // a full disk says nothing about the file's content
       }
       Path aside = file.resolveSibling(file.getFileName() + ".damaged");
-      LOG.error("the history cannot be read: it begins anew, the old is {}", aside, damaged);
+      LOG.error(
+          "cannot read the history: starting a new one; the old one is kept as {}", aside, damaged);
       Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
       for (String part : List.of("-wal", "-shm")) {
         Files.deleteIfExists(file.resolveSibling(file.getFileName() + part));
@@ -219,7 +220,8 @@ public final class History implements AutoCloseable {
     long gap = missed.getAndSet(0);
     if (gap > 0) {
       LOG.error(
-          "{} changes came faster than the history could record them: they are not in it", gap);
+          "{} changes were not recorded: they arrived faster than the history could store them",
+          gap);
     }
   }
 
@@ -237,7 +239,9 @@ public final class History implements AutoCloseable {
     for (Item item : left) {
       switch (item) {
         case Asked<?> asked ->
-            asked.answer().completeExceptionally(new IOException("the history is off: " + off));
+            asked
+                .answer()
+                .completeExceptionally(new IOException("the history is disabled: " + off));
         case Happened happened -> queuedBytes.addAndGet(-happened.bytes());
       }
     }
@@ -253,7 +257,7 @@ public final class History implements AutoCloseable {
     try {
       list("", 1);
     } catch (IOException offAlready) {
-      LOG.debug("the history was off", offAlready);
+      LOG.debug("the history was disabled", offAlready);
     }
     stopping = true;
     thread.interrupt();

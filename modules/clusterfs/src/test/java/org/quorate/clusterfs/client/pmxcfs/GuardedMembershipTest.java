@@ -69,15 +69,15 @@ class GuardedMembershipTest {
     assertThat(pve.resolve(LastActiveNodes.PATH)).hasContent("pve1 pve2");
     ClusterInfo alone = look(1);
     assertThat(alone.quorate()).isFalse();
-    assertThat(said).singleElement().asString().contains("pve2 may have gone on without it");
+    assertThat(said).singleElement().asString().contains("pve2 may have kept running without it");
 
     PmxcfsClient client = new PmxcfsClient(pve, pve, List.of(), false, said::add);
     assertThatThrownBy(() -> client.withoutNode(new NodeName("pve1"), alone))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("is here");
+        .hasMessageContaining("is online");
     assertThatThrownBy(() -> client.withoutNode(new NodeName("pve9"), alone))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("nobody waits for");
+        .hasMessageContaining("is not waiting for");
     client.withoutNode(new NodeName("pve2"), alone);
     assertThat(look(1).quorate()).isTrue();
   }

@@ -199,7 +199,7 @@ class HistoryTest {
     }
     assertThatThrownBy(() -> history.list("a", 1))
         .isInstanceOf(IOException.class)
-        .hasMessageStartingWith("the history is off: ");
+        .hasMessageStartingWith("the history is disabled: ");
   }
 
   @Property(tries = 100)

@@ -63,12 +63,12 @@ final class DeviceLock {
     try {
       acquireLocally(cancelled, deadline);
     } catch (IOException failed) {
-      LOG.warn("cannot lock {}, going on without: {}", file, failed.getMessage());
+      LOG.warn("cannot lock {}, continuing without the lock: {}", file, failed.getMessage());
     }
     try {
       acquireInCluster(cancelled, deadline);
     } catch (IOException failed) {
-      LOG.warn("cannot take {}, going on without: {}", path, failed.getMessage());
+      LOG.warn("cannot acquire {}, continuing without the lock: {}", path, failed.getMessage());
     }
   }
 
@@ -80,7 +80,7 @@ final class DeviceLock {
     local = channel;
     while (!tryLock(channel) && !cancelled.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
-        throw new IOException("another process of this node does not release it");
+        throw new IOException("another process on this node still holds it");
       }
       Thread.sleep(Membership.POLL);
     }
@@ -104,7 +104,7 @@ final class DeviceLock {
         return;
       }
       if (seen != null && System.nanoTime() - deadline > 0) {
-        throw new IOException("the node with id " + seen.nodeid() + " does not release it");
+        throw new IOException("the node with ID " + seen.nodeid() + " still holds it");
       }
       Optional<LockStore.Owner> holder = store.owner(path);
       if (holder.isEmpty()) {
@@ -120,7 +120,7 @@ final class DeviceLock {
         boolean abandoned = System.nanoTime() - seenNs > ABANDONED.toNanos();
         if (abandoned || isLost(info, holder.get())) {
           if (!store.breakLock(path, holder.get().digest()) && store.owner(path).equals(holder)) {
-            throw new IOException("its holder is gone, and it cannot be broken now");
+            throw new IOException("its holder is gone, but the lock cannot be broken now");
           }
           continue;
         }

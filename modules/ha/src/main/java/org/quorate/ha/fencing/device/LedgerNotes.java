@@ -97,7 +97,8 @@ public final class LedgerNotes {
         return;
       }
     }
-    throw new IOException("other nodes keep rewriting " + LedgerFile.path(node) + ": try again");
+    throw new IOException(
+        LedgerFile.path(node) + " keeps being modified by other nodes: try again");
   }
 
   private void requireAbsent(NodeName node) throws IOException {

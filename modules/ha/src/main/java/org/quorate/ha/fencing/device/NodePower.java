@@ -149,7 +149,8 @@ public final class NodePower {
     }
     boolean restored = allOn(on(level, () -> false));
     return new IOException(
-        "%s reported 'off' but %s kept running, so it belongs to another machine or a power supply is missing in ha/fence.cfg; it is not used any more, and %s"
+        ("%s reported 'off' but %s kept running, so it controls another machine or a power"
+                + " supply is missing in ha/fence.cfg; it is no longer used, and %s")
             .formatted(
                 names(level),
                 node,

@@ -396,7 +396,7 @@ public final class Fencer implements AutoCloseable {
               .filter(one -> one.name().equals(run.device()))
               .findFirst();
       if (device.isEmpty()) {
-        answered(key, AgentOutcome.UNKNOWN, "the device is gone from ha/fence.cfg");
+        answered(key, AgentOutcome.UNKNOWN, "the device was removed from ha/fence.cfg");
       } else {
         inbox.add(new Message(key.node(), new LedgerInput.AgentQueued(key.run())));
         running.put(
@@ -408,7 +408,7 @@ public final class Fencer implements AutoCloseable {
                 () -> tell(key.node(), new LedgerInput.AgentStarted(key.run())),
                 result -> {
                   LOG.info(
-                      "{}: {} asked for {}: {} after {} ms",
+                      "{}: device {}, action {}: {} after {} ms",
                       key.node(),
                       run.device(),
                       run.action(),
@@ -446,7 +446,7 @@ public final class Fencer implements AutoCloseable {
       proven.addAll(duty.provenBefore());
     }
     if (!proven.equals(provenOff)) {
-      LOG.info("proven off now: {}", proven);
+      LOG.info("nodes confirmed as fenced: {}", proven);
       provenOff = Set.copyOf(proven);
       proofChanged.run();
     }

@@ -81,13 +81,12 @@ public final class GuardedDisks {
             .map(
                 section ->
                     section.type().equals("iscsidirect")
-                        ? "whose LUNs QEMU opens itself, so that no host can reserve them: use type"
-                            + " iscsi with open-iscsi, or a fence device"
-                        : "which is no SAN that the nodes share: give storages of type lvm with"
-                            + " 'shared 1', or iscsi")
-            .orElse("which storage.cfg does not have");
+                        ? "whose LUNs QEMU opens directly, so the host cannot reserve them: use type iscsi"
+                            + " with open-iscsi, or a fence device"
+                        : "which is not a shared SAN storage: use storages of type lvm with 'shared 1', or iscsi")
+            .orElse("which is not defined in storage.cfg");
     return new InvalidInput(
-        "'reservations' of 'ha' in quorate.cfg names '" + Quoted.of(id) + "', " + why);
+        "option 'reservations' of 'ha' in quorate.cfg lists '" + Quoted.of(id) + "', " + why);
   }
 
   private static Optional<String> disks(List<Section> sections, String id) {

@@ -35,7 +35,7 @@ public final class HostPrograms {
       Thread.currentThread().interrupt();
       throw new IOException("'" + argv.getFirst() + "' was interrupted", stop);
     } catch (Program.TimedOut silent) {
-      throw new IOException("'" + argv.getFirst() + "' does not end", silent);
+      throw new IOException("'" + argv.getFirst() + "' timed out", silent);
     }
   }
 }

@@ -116,7 +116,7 @@ final class LedgerWriter implements AutoCloseable {
       }
       unwritten.remove(node);
     } catch (IOException | RuntimeException failed) {
-      LOG.warn("the ledger of {} is written later: {}", node, failed.getMessage());
+      LOG.warn("cannot write the fencing ledger of {}, will retry: {}", node, failed.getMessage());
     }
     behind = !unwritten.isEmpty();
   }
@@ -126,7 +126,7 @@ final class LedgerWriter implements AutoCloseable {
     try {
       return files.ledger(node);
     } catch (InvalidInput broken) {
-      LOG.warn("{}; it is written anew", broken.getMessage());
+      LOG.warn("{}; recreating it", broken.getMessage());
       return LedgerFile.empty(node);
     }
   }

@@ -121,10 +121,10 @@ public final class StorageAgent {
                 () -> {
                   try {
                     fence(name).release(node.value());
-                    LOG.info("{}: what it left open in {} is free", node, name);
+                    LOG.info("{}: its locks in {} were released", node, name);
                   } catch (IOException | RuntimeException failed) {
                     LOG.warn(
-                        "{}: what it left open in {} is free after the storage's own time: {}",
+                        "{}: cannot release its locks in {}; they expire after the storage's own timeout: {}",
                         node,
                         name,
                         failed.getMessage());
@@ -135,7 +135,7 @@ public final class StorageAgent {
   private StorageFence fence(String name) throws IOException {
     StorageFence fence = fences.get(name);
     if (fence == null) {
-      throw new IOException("this host has no storage that refuses nodes by '" + name + "'");
+      throw new IOException("this host has no storage that supports fencing by '" + name + "'");
     }
     return fence;
   }

@@ -42,7 +42,7 @@ final class DirectControl {
 
   synchronized void take(ServiceId sid) throws IOException {
     edit(
-        "the state of " + sid + " cannot be set",
+        "cannot set the state of " + sid,
         () -> {
           HeldStates.hold(files, sid, self);
           return sid;
@@ -56,7 +56,7 @@ final class DirectControl {
     try {
       restore(sid);
     } catch (IOException later) {
-      LOG.warn("{}; it is tried again", later.getMessage());
+      LOG.warn("{}; will retry", later.getMessage());
     }
   }
 
@@ -81,7 +81,7 @@ final class DirectControl {
 
   private void restore(ServiceId sid) throws IOException {
     edit(
-        "the state of " + sid + " cannot be set back",
+        "cannot restore the state of " + sid,
         () -> {
           HeldStates.giveBack(files, sid);
           return sid;

@@ -113,7 +113,11 @@ public final class HostGuests implements Guests {
     Work work = force ? Work.STOP : Work.SHUTDOWN;
     boolean begun = awaitEarlier(sid, work, limit);
     if (!runs(sid)) {
-      LOG.info("{} {}: {}", work.word(), sid, begun ? "somebody else did it" : "it is off already");
+      LOG.info(
+          "{} {}: {}",
+          work.word(),
+          sid,
+          begun ? "already done by another task" : "already stopped");
       return true;
     }
     List<String> options =
@@ -128,7 +132,7 @@ public final class HostGuests implements Guests {
       return true;
     }
     if (!isNode(target)) {
-      failures.failed(sid, "migrate failed: there is no node " + target);
+      failures.failed(sid, "migrate failed: node " + target + " does not exist");
       return false; // a container would be stopped for nothing
     }
     boolean online = live && runs(sid) && sid.type().equals("vm");
@@ -164,7 +168,7 @@ public final class HostGuests implements Guests {
     try {
       return files.tree().exists(HaFiles.guestPath(sid, node));
     } catch (IOException unknown) {
-      LOG.warn("{}: where it is is not known: {}", sid, unknown.getMessage());
+      LOG.warn("{}: cannot determine its node: {}", sid, unknown.getMessage());
       return false;
     }
   }
@@ -182,7 +186,7 @@ public final class HostGuests implements Guests {
   @Override
   public void cancel(ServiceId sid) {
     for (long pid : tasks.of(sid, STARTS)) {
-      LOG.info("{}: process {} is asked to end", sid, pid);
+      LOG.info("{}: terminating process {}", sid, pid);
       ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy);
     }
   }

@@ -60,7 +60,7 @@ final class HostProgram {
             .start();
     if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
       process.destroy();
-      return new Ended(-1, "no end within " + limit.toSeconds() + " s");
+      return new Ended(-1, "timed out after " + limit.toSeconds() + " s");
     }
     return new Ended(process.exitValue(), lastLine(output));
   }

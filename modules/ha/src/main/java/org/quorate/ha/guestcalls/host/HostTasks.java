@@ -76,7 +76,7 @@ final class HostTasks {
         }
       }
     } catch (IOException unreadable) {
-      throw new IllegalStateException("the host's processes cannot be seen", unreadable);
+      throw new IllegalStateException("cannot list the host's processes", unreadable);
     }
     return found;
   }

@@ -76,10 +76,10 @@ public final class CrmCommands implements HaRequests {
     return known
         ? Optional.empty()
         : Optional.of(
-            "HA is disarmed, and quorate-ha of node '"
+            "HA is disarmed, and quorate-ha on node '"
                 + self
-                + "' has not told the others that guests may run there: see 'systemctl status"
-                + " quorate-ha', and try again");
+                + "' has not yet reported to the cluster that guests may be running there: see"
+                + " 'systemctl status quorate-ha', and try again");
   }
 
   @Override
@@ -104,7 +104,7 @@ public final class CrmCommands implements HaRequests {
             disarm ->
                 "HA is disarmed in mode "
                     + disarm.mode().text()
-                    + ": it waits for 'ha-manager crm-command arm-ha'");
+                    + ": the request is deferred until 'ha-manager crm-command arm-ha'");
   }
 
   @Override
@@ -117,8 +117,8 @@ public final class CrmCommands implements HaRequests {
         ? Optional.of(
             "node '"
                 + target
-                + "' is in maintenance, and a guest that is not under HA does not leave it by"
-                + " itself: move it away before the node goes down")
+                + "' is in maintenance mode, and guests that are not managed by HA are not migrated"
+                + " automatically: migrate this guest before the node goes down")
         : Optional.empty();
   }
 
@@ -127,12 +127,13 @@ public final class CrmCommands implements HaRequests {
     MigrationImpact migration = order(sid, "migrate", target);
     if (!migration.isFree()) {
       throw new Refused(
-          sid
-              + " cannot move to '"
+          "cannot migrate "
+              + sid
+              + " to '"
               + target
-              + "': a rule keeps it apart from "
+              + "': a negative affinity rule separates it from "
               + migration.blockers().stream().map(ServiceId::toString).collect(joining(", "))
-              + " there");
+              + " on that node");
     }
     return migration.followers();
   }
@@ -182,11 +183,11 @@ public final class CrmCommands implements HaRequests {
     ManagerStatus status = resources.files().managerStatus();
     if (enable && status.disarm() != null) {
       throw new Refused(
-          "the HA manager is disarmed: 'ha-manager crm-command arm-ha' before maintenance");
+          "the HA manager is disarmed: run 'ha-manager crm-command arm-ha' before maintenance");
     }
     if (enable && !isThere(node)) {
       throw new Refused(
-          "node '" + node + "' is not online: only a running node can be emptied for maintenance");
+          "node '" + node + "' is not online: only an online node can enter maintenance mode");
     }
     List<Evacuation.Guest> staying =
         enable
@@ -205,9 +206,9 @@ public final class CrmCommands implements HaRequests {
     Disarm now = resources.files().managerStatus().disarm();
     if (now != null && now.mode() != mode) {
       throw new Refused(
-          "HA is disarmed in mode "
+          "HA is already disarmed in mode "
               + now.mode().text()
-              + " already: 'ha-manager crm-command arm-ha' before another mode");
+              + ": run 'ha-manager crm-command arm-ha' before changing the mode");
     }
     // First, so that HA is never disarmed for longer than was asked for.
     if (wait.isPresent()) {
@@ -241,23 +242,23 @@ public final class CrmCommands implements HaRequests {
       throw new Refused(
           "'"
               + sid
-              + "' is not under HA management while HA is disarmed in mode ignore: use 'qm', or"
+              + "' is not under HA management while HA is disarmed in mode ignore: use 'qm', or run"
               + " 'ha-manager crm-command arm-ha' first");
     }
     if (status.disarm() != null) {
       throw new Refused(
           "HA is disarmed in mode "
               + status.disarm().mode().text()
-              + " and carries out no orders: 'ha-manager crm-command arm-ha' first");
+              + " and does not process commands: run 'ha-manager crm-command arm-ha' first");
     }
     resources.refuseInError(sid);
     if (record != null && (underWay(record) || record.state() == ServiceState.FREEZE)) {
       throw new Refused(
           "'"
               + sid
-              + "' is in state "
+              + "' is in the transient state "
               + record.state().text()
-              + ", which ends by itself: order it again afterwards, see 'ha-manager why "
+              + ": try again later, see 'ha-manager why "
               + sid
               + "'");
     }
@@ -275,9 +276,9 @@ public final class CrmCommands implements HaRequests {
                 .migrationError(follower, target)
                 .map(
                     why ->
-                        "a rule keeps it together with "
+                        "a positive affinity rule ties it to "
                             + follower
-                            + ", which cannot follow: "
+                            + ", which cannot be migrated with it: "
                             + why);
       }
     }
@@ -300,7 +301,7 @@ public final class CrmCommands implements HaRequests {
       throw new Refused(
           "node '"
               + target
-              + "' is in maintenance: 'ha-manager crm-command node-maintenance disable "
+              + "' is in maintenance mode: run 'ha-manager crm-command node-maintenance disable "
               + target
               + "' first");
     }

@@ -38,9 +38,9 @@ final class GroupRules {
       throw Refused.parameter(
           GROUP,
           resources.groupsAreRules()
-              ? "the HA groups have been migrated to rules: leave it out and use 'ha-manager rules"
-                  + " add node-affinity'"
-              : "there is no HA group '" + group + "': create it with 'ha-manager groupadd'");
+              ? "the HA groups have been migrated to rules: omit this option and use 'ha-manager"
+                  + " rules add node-affinity'"
+              : "HA group '" + group + "' does not exist: create it with 'ha-manager groupadd'");
     }
     Map<String, String> rest = new LinkedHashMap<>(properties);
     rest.remove(GROUP);

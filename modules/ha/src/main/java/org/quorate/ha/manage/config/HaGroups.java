@@ -65,11 +65,7 @@ public final class HaGroups {
               refuseOnceThereAreRules(id, properties.getOrDefault("nodes", "NODES"));
               if (config.section(id).isPresent()) {
                 throw new Refused(
-                    "there is an HA group '"
-                        + id
-                        + "' already: use 'ha-manager groupset "
-                        + id
-                        + "'");
+                    "HA group '" + id + "' already exists: use 'ha-manager groupset " + id + "'");
               }
               return config.with(checked(with(Section.of(TYPE, id), properties)));
             });
@@ -86,7 +82,7 @@ public final class HaGroups {
               Section section = with(find(config, id), properties);
               for (String key : delete) {
                 if (properties.containsKey(key) || key.equals("nodes")) {
-                  throw Refused.parameter("delete", "'" + key + "' cannot be set back here");
+                  throw Refused.parameter("delete", "'" + key + "' cannot be deleted");
                 }
                 section = section.without(key);
               }
@@ -112,7 +108,7 @@ public final class HaGroups {
                         + id
                         + "' is used by "
                         + String.join(", ", users)
-                        + ": take it from them with 'ha-manager set "
+                        + ": remove it from them with 'ha-manager set "
                         + users.getFirst()
                         + " --delete group' first");
               }
@@ -137,7 +133,7 @@ public final class HaGroups {
     return config
         .section(id)
         .filter(section -> section.type().equals(TYPE))
-        .orElseThrow(() -> new Refused("there is no HA group '" + id + "'"));
+        .orElseThrow(() -> new Refused("HA group '" + id + "' does not exist"));
   }
 
   private static Section with(Section section, Map<String, String> properties) {

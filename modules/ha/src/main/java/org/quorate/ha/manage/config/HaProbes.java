@@ -78,7 +78,7 @@ public final class HaProbes {
             file -> {
               if (file.section(sid).isPresent()) {
                 throw new Refused(
-                    "'" + sid + "' has a probe already: use 'ha-manager probe set " + sid + "'");
+                    "'" + sid + "' already has a probe: use 'ha-manager probe set " + sid + "'");
               }
               resources.refuseUnmanaged(sid);
               return with(file, sid, properties, List.of());
@@ -94,7 +94,7 @@ public final class HaProbes {
             file -> {
               Section section = find(file, sid);
               if (properties.isEmpty() && delete.isEmpty()) {
-                throw new Refused("nothing is to be changed: give a setting, or 'delete'");
+                throw new Refused("nothing to change: specify a setting or 'delete'");
               }
               for (String key : delete) {
                 if (section.get(key).isEmpty() && !ProbesFile.OPTIONAL.contains(key)) {
@@ -102,7 +102,7 @@ public final class HaProbes {
                       "delete",
                       "'"
                           + key
-                          + "' cannot be set back: "
+                          + "' cannot be deleted; valid settings: "
                           + String.join(", ", ProbesFile.OPTIONAL));
                 }
               }

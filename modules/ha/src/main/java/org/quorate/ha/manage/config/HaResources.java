@@ -136,7 +136,7 @@ public final class HaResources {
           config.section(sid.name()).ifPresent(there -> refuseTaken(sid, there));
           refuseContainer("sid", sid);
           if (!files.homes().containsKey(sid)) {
-            throw new Refused("there is no guest '" + sid + "' in this cluster");
+            throw new Refused("guest '" + sid + "' does not exist in this cluster");
           }
           Section section = with(Section.of(sid.type(), sid.name()), groups.written(properties));
           return new HaConfigEditor.Placement(
@@ -159,7 +159,7 @@ public final class HaResources {
           Section section = with(find(before.resources(), sid), groups.written(properties));
           for (String key : delete) {
             if (properties.containsKey(key) || !DELETABLE.contains(key)) {
-              throw Refused.parameter("delete", "'" + key + "' cannot be set back here");
+              throw Refused.parameter("delete", "'" + key + "' cannot be deleted");
             }
             section = section.without(key);
           }
@@ -173,9 +173,7 @@ public final class HaResources {
     if (sid.type().equals("ct")) {
       throw Refused.parameter(
           parameter,
-          "'"
-              + sid
-              + "' cannot be under HA management: Quorate runs virtual machines and no containers");
+          "'" + sid + "' cannot be under HA management: Quorate does not support containers");
     }
   }
 
@@ -184,10 +182,10 @@ public final class HaResources {
     throw new Refused(
         "'"
             + taken
-            + "' is under HA management already: "
+            + "' is already under HA management: "
             + (taken.equals(sid.toString())
                 ? "use 'ha-manager set " + sid + "'"
-                : "take it out with 'ha-manager remove " + taken + "' before '" + sid + "'"));
+                : "remove it with 'ha-manager remove " + taken + "' before adding '" + sid + "'"));
   }
 
   /** The state a change asks for; setting it back asks for the default. */
@@ -224,7 +222,7 @@ public final class HaResources {
   /** Refuses a node that is not in the cluster. */
   public void refuseUnknown(NodeName node, String parameter) {
     if (cluster.info().node(node).isEmpty()) {
-      throw Refused.parameter(parameter, "there is no node '" + node + "' in this cluster");
+      throw Refused.parameter(parameter, "node '" + node + "' is not in this cluster");
     }
   }
 
@@ -259,7 +257,7 @@ public final class HaResources {
     OrderFile order = OrderFile.parse(files.tree().read(OrderFile.PATH).orElse(""));
     if (!order.without(sid).text().equals(order.text())) {
       edits.order(file -> file.without(sid));
-      left.add("HA's start order");
+      left.add("the HA start order");
     }
     boolean ruled = !rules().without(sid).equals(rules());
     if (ruled || configured(sid)) {
@@ -268,7 +266,7 @@ public final class HaResources {
           before ->
               new HaConfigEditor.Placement(
                   without(before.resources(), sid), before.rules().without(sid)));
-      left.add(ruled ? "HA's resources and rules" : "HA's resources");
+      left.add(ruled ? "the HA resources and rules" : "HA's resources");
     }
     return left;
   }
@@ -315,7 +313,7 @@ public final class HaResources {
           .filter(section -> section.type().equals(sid.type()));
     } catch (IOException unreadable) {
       throw new Refused(
-          "it cannot be told whether the HA manager has " + sid + ": " + unreadable.getMessage());
+          "cannot determine whether " + sid + " is managed by HA: " + unreadable.getMessage());
     }
   }
 
@@ -334,9 +332,9 @@ public final class HaResources {
       throw new Refused(
           "'"
               + sid
-              + "' is not under HA management, for its requested state is ignored: 'ha-manager set "
+              + "' is not under HA management because its requested state is 'ignored': run 'ha-manager set "
               + sid
-              + " --state started' takes it up");
+              + " --state started' to manage it again");
     }
   }
 
@@ -349,13 +347,13 @@ public final class HaResources {
           throw new Refused(
               "'"
                   + sid
-                  + "' is in state error, and disabled as it must be: the HA manager clears that in"
-                  + " its next round, while HA is disarmed after 'ha-manager crm-command arm-ha'");
+                  + "' is in state error and already disabled: the HA manager clears the error in its"
+                  + " next round or, if HA is disarmed, after 'ha-manager crm-command arm-ha'");
         }
         throw new Refused(
             "'"
                 + sid
-                + "' is in state error: repair it, then set it to disabled before anything else");
+                + "' is in state error: fix the cause, then set its state to disabled to clear the error");
       }
     } catch (IOException unreadable) {
       throw new Refused(String.valueOf(unreadable.getMessage()));

@@ -115,7 +115,8 @@ public final class HaRules {
               refuseWhileThereAreGroups();
               if (file.section(id).isPresent()) {
                 throw Refused.parameter(
-                    "rule", "there is a rule of this name: choose another or use 'rules set'");
+                    "rule",
+                    "a rule with this name already exists: choose another name or use 'rules set'");
               }
               return accepted(file, rule(id, type, null, properties));
             });
@@ -159,13 +160,13 @@ public final class HaRules {
   private void refuseWhileThereAreGroups() throws IOException {
     if (!resources.groupsConfig().sections().isEmpty()) {
       throw new Refused(
-          "there are HA groups that are not rules yet: the HA manager migrates them by itself once"
-              + " all nodes are online and on version 9; see 'ha-manager groupconfig'");
+          "some HA groups have not been migrated to rules yet: the HA manager migrates them"
+              + " automatically once all nodes are online and on version 9; see 'ha-manager groupconfig'");
     }
   }
 
   private static Section find(RulesFile file, String id) {
-    return file.section(id).orElseThrow(() -> new Refused("there is no HA rule '" + id + "'"));
+    return file.section(id).orElseThrow(() -> new Refused("HA rule '" + id + "' does not exist"));
   }
 
   /** The rule of what is given and, where nothing is given, what the section says. */
@@ -260,12 +261,11 @@ public final class HaRules {
         !resources.configured(sid)
             ? "is not under HA management: add it with 'ha-manager add " + sid + "'"
             : resources.files().homes().containsKey(sid)
-                ? "has HA settings that cannot be read: see 'ha-manager config' and mend them with"
+                ? "has an invalid HA configuration: see 'ha-manager config' and correct it with"
                     + " 'ha-manager set "
                     + sid
                     + "'"
-                : "is under HA management, but its guest is gone: take it out with 'ha-manager"
-                    + " remove "
+                : "is under HA management, but its guest no longer exists: remove it with 'ha-manager remove "
                     + sid
                     + "'";
     throw Refused.parameter("resources", "'" + sid + "' " + why);

@@ -56,12 +56,12 @@ public final class HaSites {
     for (String name : names) {
       NodeName node = new NodeName(name);
       if (!members.contains(node)) {
-        throw new InvalidInput("there is no node '" + name + "' in this cluster");
+        throw new InvalidInput("node '" + name + "' is not in this cluster");
       }
       nodes.add(node);
     }
     if (NodeName.of(site).filter(members::contains).isPresent()) {
-      throw new InvalidInput("'" + site + "' is a node: give the site another name");
+      throw new InvalidInput("'" + site + "' is a node name: choose another name for the site");
     }
     resources
         .edits()
@@ -70,8 +70,8 @@ public final class HaSites {
               if (sites.has(site) == fresh) {
                 throw new Refused(
                     fresh
-                        ? "there is a site '" + site + "' already: 'ha-manager site set' changes it"
-                        : "there is no site '" + site + "'");
+                        ? "site '" + site + "' already exists: change it with 'ha-manager site set'"
+                        : "site '" + site + "' does not exist");
               }
               return sites.with(site, nodes);
             });
@@ -83,7 +83,7 @@ public final class HaSites {
         .sites(
             sites -> {
               if (!sites.has(site)) {
-                throw new Refused("there is no site '" + site + "'");
+                throw new Refused("site '" + site + "' does not exist");
               }
               return sites.without(site);
             });

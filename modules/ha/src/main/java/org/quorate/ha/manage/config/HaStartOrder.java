@@ -64,7 +64,7 @@ public final class HaStartOrder {
             file -> {
               if (file.all().stream().anyMatch(other -> other.id().equals(rule.id()))) {
                 throw new Refused(
-                    "there is a start order '" + rule.id() + "' already: remove it first");
+                    "start order rule '" + rule.id() + "' already exists: remove it first");
               }
               return file.with(rule);
             });
@@ -76,7 +76,7 @@ public final class HaStartOrder {
         .order(
             file -> {
               if (!file.has(id)) {
-                throw new Refused("there is no start order '" + id + "'");
+                throw new Refused("start order rule '" + id + "' does not exist");
               }
               return file.without(id);
             });

@@ -99,7 +99,8 @@ public final class FenceDeviceReports {
           Map<String, Object> row = row(node, name, "disabled");
           row.put(
               "warning",
-              "fence device '%s' of %s is disabled by an error in ha/fence.cfg: 'ha-manager status' names the line"
+              ("fence device '%s' of %s is disabled by an error in ha/fence.cfg: 'ha-manager"
+                      + " status' shows the line")
                   .formatted(name, node));
           rows.add(row);
         }
@@ -210,12 +211,12 @@ public final class FenceDeviceReports {
     for (ClusterNode node : nodes) {
       List<FenceSwitch> its = config.of(node.name());
       if (its.isEmpty()) {
-        say.accept(node.name() + ": no device in /etc/pve/ha/fence.cfg");
+        say.accept(node.name() + ": no fence device in /etc/pve/ha/fence.cfg");
       }
       for (FenceSwitch device : its) {
         AgentResult power = control.checker().check(node.name(), device).answer();
         all &= power.said() != AgentOutcome.UNKNOWN;
-        say.accept(node.name() + ": " + device.name() + " says " + text(power));
+        say.accept(node.name() + ": " + device.name() + " reports " + text(power));
       }
     }
     return all;
@@ -225,7 +226,7 @@ public final class FenceDeviceReports {
     return switch (power.said()) {
       case ON -> "on";
       case OFF -> "off";
-      case UNKNOWN -> "nothing that counts: " + power.detail();
+      case UNKNOWN -> "an unknown power state: " + power.detail();
     };
   }
 }

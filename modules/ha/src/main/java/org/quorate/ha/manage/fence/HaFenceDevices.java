@@ -98,9 +98,9 @@ public final class HaFenceDevices {
                 connection ->
                     config.of(connection.node()).stream().anyMatch(each -> isOf(each, entry)));
     if (entry.connections().isEmpty()) {
-      row.put("problem", "it switches no node");
+      row.put("problem", "it is not connected to any node");
     } else if (!used) {
-      row.put("problem", "a bad line of ha/fence.cfg keeps it from being used");
+      row.put("problem", "it is disabled by an invalid line in ha/fence.cfg");
     }
     row.put(
         "warnings",
@@ -124,7 +124,7 @@ public final class HaFenceDevices {
         .fence(
             file -> {
               if (find(file, name).isPresent()) {
-                throw Refused.parameter("device", "'" + name + "' exists already");
+                throw Refused.parameter("device", "'" + name + "' already exists");
               }
               return with(
                   file, new FenceEntry(name, OptionalInt.empty(), "", Map.of(), List.of()), update);
@@ -262,7 +262,7 @@ public final class HaFenceDevices {
 
   private static FenceEntry existing(FenceFile file, String name) {
     return find(file, name)
-        .orElseThrow(() -> new Refused("there is no fence device '" + name + "'"));
+        .orElseThrow(() -> new Refused("fence device '" + name + "' does not exist"));
   }
 
   /** Checks the device for each of its nodes, from this node; switches nothing. */

@@ -70,7 +70,7 @@ public final class PowerCommands {
   /** Needs no quorum, which it may restore, and no verification: an outlet that is off has none. */
   public Map<String, Object> on(NodeName node) throws IOException, InterruptedException {
     List<FenceSwitch> switches = FenceDeviceReports.switches(control.files().fence(), node);
-    switchOn(node, switches, "cannot switch " + node + " on");
+    switchOn(node, switches, "cannot power on " + node);
     return answer(node, "on", switches);
   }
 
@@ -135,7 +135,7 @@ public final class PowerCommands {
 
   public Map<String, Object> off(NodeName node, UserId user, boolean force)
       throws IOException, InterruptedException {
-    return answer(node, "off", cut(node, user, force, "switch " + node + " off"));
+    return answer(node, "off", cut(node, user, force, "power off " + node));
   }
 
   public Map<String, Object> cycle(NodeName node, UserId user, boolean force)
@@ -146,7 +146,7 @@ public final class PowerCommands {
   private Map<String, Object> restore(NodeName node, NodePower.Off off)
       throws IOException, InterruptedException {
     Thread.sleep(offTime);
-    switchOn(node, off.switches(), node + " is off and could not be switched on again");
+    switchOn(node, off.switches(), node + " is off and could not be powered on again");
     return answer(node, "on", off);
   }
 
@@ -237,7 +237,7 @@ public final class PowerCommands {
     String what = "drill " + node;
 
     if (watchdog && device.isPresent()) {
-      throw Refused.parameter("device", "give either a device or 'watchdog'");
+      throw Refused.parameter("device", "specify either a device or 'watchdog'");
     }
     if (control.membership().isAbsent(node)) {
       throw new Refused("cannot " + what + ": it is offline");
@@ -253,7 +253,7 @@ public final class PowerCommands {
             .filter(
                 all -> device.isEmpty() || all.stream().anyMatch(one -> isNamed(one, device.get())))
             .findFirst()
-            .orElseThrow(() -> Refused.parameter("device", "it is no fence device of " + node));
+            .orElseThrow(() -> Refused.parameter("device", "not a fence device of " + node));
     for (FenceSwitch one : level) {
       DeviceChecker.Outcome outcome = control.checker().check(node, one);
       if (outcome.answer().said() != AgentOutcome.ON) {
@@ -277,7 +277,8 @@ public final class PowerCommands {
       throws IOException, InterruptedException {
     DrillRequests.Armed armed = watchdogs.trigger(node).orElse(null);
     if (armed == null) {
-      throw new IOException(node + " did not say when its watchdog fires: watch 'pvecm status'");
+      throw new IOException(
+          node + " did not report when its watchdog expires: watch 'pvecm status'");
     }
     long beganNs = System.nanoTime();
     Duration within = Duration.ofMillis(armed.resetWithinMs());
@@ -288,7 +289,8 @@ public final class PowerCommands {
       List<String> objections = rules.objections(quorate("drill " + node), node);
       if (!objections.isEmpty()) {
         throw new IOException(
-            "%s was not reset, and the drill has no result, since a starting guest cancels it (see 'pvesh get /cluster/log'): %s"
+            ("%s was not reset, so the drill has no result; a guest start cancels a drill (see"
+                    + " 'pvesh get /cluster/log'): %s")
                 .formatted(node, String.join("; ", objections)));
       }
       throw new IOException(

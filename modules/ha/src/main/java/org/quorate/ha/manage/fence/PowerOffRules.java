@@ -89,10 +89,10 @@ final class PowerOffRules {
     unknown.removeAll(running);
     List<String> objections = new ArrayList<>();
     if (!running.isEmpty()) {
-      objections.add("guests run there (" + names(running) + "): migrate or stop them");
+      objections.add("guests are running on it (" + names(running) + "): migrate or stop them");
     }
     if (!unknown.isEmpty()) {
-      objections.add("it does not report whether its guests run (" + names(unknown) + ")");
+      objections.add("the state of its guests is unknown (" + names(unknown) + ")");
     }
     return objections;
   }

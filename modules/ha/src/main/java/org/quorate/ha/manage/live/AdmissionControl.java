@@ -113,7 +113,7 @@ public final class AdmissionControl {
       long now = nanos.getAsLong();
       known = new Known(capacity, now, now - began);
     } catch (IOException | RuntimeException unknown) {
-      LOG.info("what the cluster can bear is not known: {}", unknown.getMessage());
+      LOG.info("cannot compute the failover capacity: {}", unknown.getMessage());
     } finally {
       synchronized (this) {
         working = false;
@@ -141,7 +141,7 @@ public final class AdmissionControl {
       }
       objection = promise.objection(sid, Capacity.of(situation().starting(sid), promise.nodes()));
     } catch (IOException | InvalidInput unknown) {
-      LOG.warn("whether {} fits is not looked at: {}", sid, unknown.getMessage());
+      LOG.warn("skipping the failover capacity check for {}: {}", sid, unknown.getMessage());
       return;
     }
     known = null;
@@ -175,7 +175,7 @@ public final class AdmissionControl {
             ? ""
             : promise.isKeptBy(capacity)
                 ? " (promised: " + promise.nodes() + ")"
-                : " (promised: " + promise.nodes() + ", which is not kept)";
+                : " (required: " + promise.nodes() + ", not met)";
     return capacity.sentence() + promised;
   }
 
@@ -185,9 +185,9 @@ public final class AdmissionControl {
       FailoverTarget promise = files.promise();
       return capacity()
           .map(answer -> sentence(answer.capacity(), promise) + age(answer))
-          .orElse("is being found out");
+          .orElse("being computed");
     } catch (IOException | InvalidInput unknown) {
-      return "not known: " + unknown.getMessage();
+      return "unknown: " + unknown.getMessage();
     }
   }
 }

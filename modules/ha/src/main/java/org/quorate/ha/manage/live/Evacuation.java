@@ -115,7 +115,7 @@ public final class Evacuation {
       @Nullable ServiceRecord record)
       throws IOException {
     if (config == null || config.requested() == RequestedState.IGNORED) {
-      return new Guest(sid, "is not under HA", true, false);
+      return new Guest(sid, "is not managed by HA", true, false);
     }
     if (record != null && record.state() == ServiceState.ERROR) {
       return new Guest(sid, "is in state error", true, true);
@@ -126,11 +126,11 @@ public final class Evacuation {
     String lock = GuestText.lock(text);
     if (!lock.isEmpty() && !lock.equals("migrate")) {
       return new Guest(
-          sid, "is locked (" + lock + "): 'qm unlock' if nothing works on it", true, true);
+          sid, "is locked (" + lock + "): run 'qm unlock' if no task is using it", true, true);
     }
     String why = held(emptying, node, sid, text);
     return why.isEmpty()
-        ? new Guest(sid, "is about to leave", false, true)
+        ? new Guest(sid, "is about to migrate", false, true)
         : new Guest(sid, why, true, true);
   }
 
@@ -141,7 +141,7 @@ public final class Evacuation {
     others.removeIf(other -> situation.status().node(other) == NodeState.MAINTENANCE);
     others.remove(node);
     if (others.isEmpty()) {
-      return "no other node is there to take it";
+      return "no other node is available";
     }
     String first = "";
     for (NodeName other : others) {
@@ -151,7 +151,7 @@ public final class Evacuation {
       if (found.isEmpty()) {
         return NodeText.mayMove(situation, sid)
             ? ""
-            : "no other node may take it, see 'ha-manager why " + sid + "'";
+            : "no other node is eligible, see 'ha-manager why " + sid + "'";
       }
       first = first.isEmpty() ? String.join(", ", found) : first;
     }

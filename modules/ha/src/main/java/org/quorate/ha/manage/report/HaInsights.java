@@ -217,7 +217,7 @@ public final class HaInsights {
       try {
         NodeName node = new NodeName(name);
         if (info.node(node).isEmpty()) {
-          throw new InvalidInput("there is no node or site '" + name + "' in this cluster");
+          throw new InvalidInput("node or site '" + name + "' does not exist in this cluster");
         }
         lost.add(node);
       } catch (InvalidInput bad) {

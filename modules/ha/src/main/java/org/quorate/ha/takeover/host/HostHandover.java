@@ -39,7 +39,7 @@ public final class HostHandover {
   public void takeOver(Consumer<String> say) throws IOException, InterruptedException {
     Handover handover = new Handover(new Systemd(), say);
     if (handover.isOurs()) {
-      say.accept("Quorate's HA manager looks after " + node() + " already");
+      say.accept(node() + " is already managed by Quorate's HA manager");
       return;
     }
     HostFacts seen = look();
@@ -53,7 +53,7 @@ public final class HostHandover {
       throws IOException, InterruptedException {
     Handover handover = new Handover(new Systemd(), say);
     if (handover.isTheirs()) {
-      say.accept("Proxmox VE's HA manager looks after " + node() + " already");
+      say.accept(node() + " is already managed by Proxmox VE's HA manager");
       return;
     }
     if (!force) {
@@ -80,7 +80,8 @@ public final class HostHandover {
       throw stop;
     } catch (Exception failed) {
       say.accept(
-          "the states in /etc/pve/ha/quorate-held.cfg could not be set back (%s): set them with 'ha-manager set'"
+          ("cannot restore the states in /etc/pve/ha/quorate-held.cfg (%s): set them with"
+                  + " 'ha-manager set'")
               .formatted(failed.getMessage()));
     }
   }

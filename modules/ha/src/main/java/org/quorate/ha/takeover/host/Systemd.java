@@ -34,7 +34,7 @@ public final class Systemd implements Units {
   public void start(String unit) throws IOException, InterruptedException {
     var unused = run("start", unit);
     if (!isActive(unit)) {
-      throw new IOException(unit + " does not run: 'journalctl -u " + unit + "' says why");
+      throw new IOException(unit + " is not running: see 'journalctl -u " + unit + "'");
     }
   }
 

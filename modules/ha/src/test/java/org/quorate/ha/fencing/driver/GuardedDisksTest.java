@@ -54,11 +54,11 @@ class GuardedDisksTest {
   void whatCannotBeReservedIsNamedWithItsRemedy() {
     assertThatThrownBy(() -> GuardedDisks.reserved(reserving("direct")))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("names 'direct', whose LUNs QEMU opens itself")
+        .hasMessageContaining("lists 'direct', whose LUNs QEMU opens directly")
         .hasMessageContaining("use type iscsi with open-iscsi, or a fence device");
     assertThatThrownBy(() -> GuardedDisks.reserved(reserving("local")))
-        .hasMessageContaining("give storages of type lvm with 'shared 1', or iscsi");
+        .hasMessageContaining("use storages of type lvm with 'shared 1', or iscsi");
     assertThatThrownBy(() -> GuardedDisks.reserved(reserving("sam")))
-        .hasMessageContaining("names 'sam', which storage.cfg does not have");
+        .hasMessageContaining("lists 'sam', which is not defined in storage.cfg");
   }
 }

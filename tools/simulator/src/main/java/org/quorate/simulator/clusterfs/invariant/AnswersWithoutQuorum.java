@@ -19,7 +19,7 @@ public final class AnswersWithoutQuorum extends Invariant {
   }
 
   private static String waits(Engine process) {
-    return "somebody waits for an answer on host %d, which has no quorum"
+    return "a request is still pending on host %d, which has no quorum"
         .formatted(process.host().id);
   }
 }

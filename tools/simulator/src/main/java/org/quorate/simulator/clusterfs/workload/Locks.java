@@ -22,7 +22,7 @@ public final class Locks {
     if (held != null && nowMs < held.surelyFromMs() + LIFETIME_MS) {
       conflict =
           Optional.of(
-              "%s was given to host %d, %d ms after host %d asked for it and got it"
+              "%s was granted to host %d, %d ms after host %d requested and acquired it"
                   .formatted(lock, host, nowMs - held.surelyFromMs(), held.host()));
     }
     holds.put(lock, new Hold(host, invokedMs));

@@ -50,10 +50,10 @@ final class Register {
     String value = new String(data.get(), UTF_8);
     Write held = writes.get(value);
     if (held == null && !value.isEmpty()) {
-      return Optional.of(name + " holds " + value + ", which nobody wrote");
+      return Optional.of(name + " contains " + value + ", which no client wrote");
     }
     if (held != null && held.answer().equals(Optional.of(Answer.REFUSED))) {
-      return Optional.of(name + " holds " + value + ", of which was said that it was not written");
+      return Optional.of(name + " contains " + value + ", whose write was reported as failed");
     }
     List<String> lost = new ArrayList<>();
     writes.forEach(
@@ -67,6 +67,6 @@ final class Register {
     return lost.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%s holds '%s', but %s was acknowledged after it".formatted(name, value, lost));
+            "%s contains '%s', but %s was acknowledged after it".formatted(name, value, lost));
   }
 }

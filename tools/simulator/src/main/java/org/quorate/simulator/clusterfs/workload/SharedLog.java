@@ -50,10 +50,10 @@ final class SharedLog {
     Set<String> once = new HashSet<>();
     for (String line : lines) {
       if (!asked.contains(line)) {
-        return Optional.of(name + " has the line '" + line + "', which nobody appended");
+        return Optional.of(name + " has the line '" + line + "', which no client appended");
       }
       if (refused.contains(line)) {
-        return Optional.of(name + " has " + line + ", of which was said that it was not appended");
+        return Optional.of(name + " has " + line + ", whose append was reported as failed");
       }
       if (!once.add(line)) {
         return Optional.of(name + " has " + line + " twice");

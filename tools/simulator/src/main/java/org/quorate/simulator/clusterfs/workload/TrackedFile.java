@@ -99,7 +99,7 @@ final class TrackedFile {
     return possible.contains(is) && !both
         ? Optional.empty()
         : Optional.of(
-            "%s is %s, but by the answers it can only be %s"
+            "%s is %s, but the responses allow only %s"
                 .formatted(first, both ? "there twice" : is, possible));
   }
 }

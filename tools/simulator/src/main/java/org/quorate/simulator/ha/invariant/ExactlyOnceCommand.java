@@ -18,7 +18,7 @@ public final class ExactlyOnceCommand extends Invariant {
   public void managed(World world, Witnesses.Management round) {
     for (Line order : round.orders()) {
       int times = done.merge(order.order(), 1, Integer::sum);
-      check(times == 1, () -> order + " was carried out again by " + round.by());
+      check(times == 1, () -> order + " was executed again by " + round.by());
     }
   }
 
@@ -30,7 +30,7 @@ public final class ExactlyOnceCommand extends Invariant {
           .forEach(
               (order, queued) -> {
                 if (queued) {
-                  check(done.containsKey(order), () -> "order " + order + " was lost");
+                  check(done.containsKey(order), () -> "command " + order + " was lost");
                 }
               });
     }

@@ -27,7 +27,8 @@ public final class NoFlapping extends Invariant {
           && "scheduler".equals(event.fields().get("origin"))
           && event.fields().get("service") instanceof ServiceId guest) {
         int times = moves.merge(guest, 1, Integer::sum);
-        check(times <= MOVES_MAX, () -> guest + " was moved " + times + " times without reason");
+        check(
+            times <= MOVES_MAX, () -> guest + " was migrated " + times + " times without a reason");
       }
     }
   }

@@ -35,7 +35,7 @@ public final class NoShotWithoutNeed extends Invariant {
                                 || world.nodes().stream()
                                     .filter(node -> !by.hears(node, 0))
                                     .anyMatch(node -> concerns(guest, node.name)));
-    check(needed, () -> by.name + " has " + lost.name + " switched off, which no guest needs");
+    check(needed, () -> by.name + " powered off " + lost.name + " although no guest required it");
   }
 
   /** Guests that are to run and that no error keeps from it. */

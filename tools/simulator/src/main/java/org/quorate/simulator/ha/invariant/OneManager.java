@@ -15,7 +15,7 @@ public final class OneManager extends Invariant {
       masters += node.isMaster() ? 1 : 0;
     }
     if (masters > 0) {
-      check(masters == 1, () -> "masters at once: " + names(world));
+      check(masters == 1, () -> "concurrent masters: " + names(world));
     }
   }
 

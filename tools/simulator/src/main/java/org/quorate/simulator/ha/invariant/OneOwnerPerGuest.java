@@ -10,7 +10,7 @@ public final class OneOwnerPerGuest extends Invariant {
   public void after(World world) {
     for (List<Storage.Writer> writers : world.storage.writers().values()) {
       if (!writers.isEmpty()) {
-        check(writers.size() == 1, () -> "writers at once: " + writers);
+        check(writers.size() == 1, () -> "concurrent writers: " + writers);
       }
     }
   }

@@ -65,6 +65,6 @@ public final class OneShotForEachLoss extends Invariant {
             && (hasLocks(lost, by) || by.hears(proof.by(), by.nowMs() - proof.atMs()));
     check(
         !again,
-        () -> by.name + " has " + lost.name + " switched off again, which was proven off before");
+        () -> by.name + " powered off " + lost.name + " again, although it was already proven off");
   }
 }

@@ -65,7 +65,7 @@ public final class RulesHold extends Invariant {
         case NodeAffinityRule nodes when nodes.strict() ->
             check(
                 nodes.nodes().containsKey(to),
-                () -> guest + " was sent to " + to + " against rule " + rule.id());
+                () -> guest + " was placed on " + to + " in violation of rule " + rule.id());
         case ResourceAffinityRule apart when apart.affinity() == Affinity.NEGATIVE -> {
           for (ServiceId partner : apart.resources()) {
             ServiceRecord there = status.services().get(partner);

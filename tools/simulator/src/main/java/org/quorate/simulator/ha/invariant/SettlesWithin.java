@@ -16,6 +16,6 @@ public final class SettlesWithin extends Invariant {
 
   @Override
   public void settled(World world, List<String> unsettled) {
-    check(unsettled.isEmpty(), () -> "not at rest: " + unsettled);
+    check(unsettled.isEmpty(), () -> "not settled: " + unsettled);
   }
 }

@@ -49,7 +49,7 @@ public final class StaysAtItsSite extends Invariant {
     if (!near.isEmpty()) {
       check(
           near.contains(to),
-          () -> guest + " went from " + from + " to " + to + " although " + near + " are nearer");
+          () -> guest + " moved from " + from + " to " + to + " although " + near + " are closer");
     }
   }
 }

@@ -278,7 +278,7 @@ public final class SimNode {
 
   /** The HA daemon gets no processor for a while. */
   public void pauseDaemon(long ms) {
-    world.tell(() -> name + "'s HA daemon stands still for " + ms + " ms");
+    world.tell(() -> name + "'s HA daemon hangs for " + ms + " ms");
     pausedUntilMs = world.schedule.nowMs() + ms;
     watchdog.keeperStops();
   }
