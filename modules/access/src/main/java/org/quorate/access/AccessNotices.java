@@ -35,7 +35,7 @@ public final class AccessNotices {
           try {
             tree.read(path).map(reader).ifPresent(notices::addAll);
           } catch (IOException | InvalidInput unreadable) {
-            String reason = "it cannot be read, so logins that depend on it are refused: ";
+            String reason = "cannot read the file, so logins that depend on it are refused: ";
             notices.add(new FileNotice(path, 0, reason + unreadable.getMessage()));
           }
         });

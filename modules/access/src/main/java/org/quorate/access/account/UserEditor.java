@@ -44,10 +44,10 @@ public final class UserEditor {
             .realm(id.realm())
             .filter(realm -> RealmFile.isElsewhere(realm.type()))
             .isEmpty()) {
-      throw Refused.parameter("userid", "there is no realm '" + id.realm() + "'");
+      throw Refused.parameter("userid", "realm '" + id.realm() + "' does not exist");
     }
     if (!kept && password.isPresent()) {
-      throw Refused.parameter("password", "only the realm pve keeps passwords here");
+      throw Refused.parameter("password", "passwords can be set only for users of realm 'pve'");
     }
     if (password.isPresent()) {
       users.requireRoom(SecretFile.PASSWORDS);
@@ -135,7 +135,7 @@ public final class UserEditor {
     file.requireUser(user);
     if (!user.realm().equals(PveRealm.NAME)) {
       throw Refused.parameter(
-          "userid", "users of the realm pam have the host's password: change it with 'passwd'");
+          "userid", "users of realm 'pam' use their system password: change it with 'passwd'");
     }
     confirmation.require();
     passwords.set(user.name(), password);

@@ -62,7 +62,7 @@ public final class AclEditor {
     UserEntry.Acl acl =
         new UserEntry.Acl(assignment.propagate(), path, holders(assignment, file, delete), roles);
     if (acl.holders().isEmpty() || roles.isEmpty()) {
-      throw Refused.parameter("users", "name users, groups or tokens, and roles");
+      throw Refused.parameter("users", "specify roles and at least one user, group or token");
     }
     return acl;
   }

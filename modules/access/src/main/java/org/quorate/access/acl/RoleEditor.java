@@ -72,7 +72,7 @@ public final class RoleEditor {
 
   private static void refuseBuiltIn(String name) {
     if (Roles.BUILT_IN.containsKey(name)) {
-      throw new Refused("role '" + name + "' is the same in every cluster: create one of your own");
+      throw new Refused("role '" + name + "' is built in: create a custom role instead");
     }
   }
 
@@ -80,7 +80,7 @@ public final class RoleEditor {
     Set<String> privileges = new TreeSet<>(names);
     for (String privilege : privileges) {
       if (!Roles.PRIVILEGES.contains(privilege)) {
-        throw Refused.parameter("privs", "there is no privilege '" + Quoted.of(privilege) + "'");
+        throw Refused.parameter("privs", "privilege '" + Quoted.of(privilege) + "' does not exist");
       }
     }
     return privileges;

@@ -39,7 +39,7 @@ public record ClientCertificate(Path certificate, Path key) {
       return factory.getKeyManagers();
     } catch (GeneralSecurityException | RuntimeException refused) {
       throw new IOException(
-          "'" + certificate + "' cannot be used: " + refused.getMessage(), refused);
+          "cannot use client certificate '" + certificate + "': " + refused.getMessage(), refused);
     }
   }
 
@@ -55,6 +55,6 @@ public record ClientCertificate(Path certificate, Path key) {
         }
       }
     }
-    throw new IOException("'" + file + "' holds no private key");
+    throw new IOException("'" + file + "' contains no private key");
   }
 }

@@ -76,7 +76,7 @@ public final class DirectoryReader {
 
   private <T> T ask(Question<T> question) throws IOException {
     DirectoryServer server = DirectoryServer.of(realm);
-    IOException last = new IOException("realm '" + realm.id() + "' names no server");
+    IOException last = new IOException("realm '" + realm.id() + "' has no server configured");
     for (String address : server.addresses()) {
       try (DirectoryConnection connection = new DirectoryConnection(server, address)) {
         String searcher = realm.get("bind_dn").orElse("");
@@ -85,9 +85,9 @@ public final class DirectoryReader {
         }
         return question.ask(connection);
       } catch (AuthenticationException refused) {
-        throw new IOException(address + " does not take bind_dn with its password", refused);
+        throw new IOException(address + " rejected bind_dn or its password", refused);
       } catch (NamingException | IOException failed) {
-        last = new IOException(address + " does not answer as it should: " + failed, failed);
+        last = new IOException("LDAP request to " + address + " failed: " + failed, failed);
       }
     }
     throw last;
@@ -119,7 +119,8 @@ public final class DirectoryReader {
   private String attribute(String key, String fallback) throws NamingException {
     String name = realm.get(key).orElse(fallback);
     if (!RealmFile.isAttribute(name)) {
-      throw new NamingException("'" + Quoted.of(name) + "' (" + key + ") is no attribute's name");
+      throw new NamingException(
+          "'" + Quoted.of(name) + "' (" + key + ") is not a valid attribute name");
     }
     return name;
   }
@@ -133,7 +134,9 @@ public final class DirectoryReader {
       if (!DirectoryListing.PROPERTIES.contains(one.getKey())
           || !RealmFile.isAttribute(one.getValue())) {
         throw new NamingException(
-            "sync_attributes has '" + Quoted.of(one.getKey() + "=" + one.getValue()) + "'");
+            "invalid entry '"
+                + Quoted.of(one.getKey() + "=" + one.getValue())
+                + "' in sync_attributes");
       }
     }
     return all;
@@ -146,7 +149,8 @@ public final class DirectoryReader {
             .map(text -> Stream.of(text.split("[,; ]+")).filter(one -> !one.isEmpty()).toList())
             .orElse(usual);
     if (!names.stream().allMatch(RealmFile::isAttribute)) {
-      throw new NamingException(classes + " has '" + Quoted.of(names.toString()) + "'");
+      throw new NamingException(
+          "invalid value '" + Quoted.of(names.toString()) + "' for " + classes);
     }
     String any =
         names.stream().map(one -> "(objectClass=" + one + ")").collect(Collectors.joining());
@@ -167,17 +171,17 @@ public final class DirectoryReader {
     String entryName = entry.getNameInNamespace();
     List<String> own = values(entry.getAttributes().get(attribute));
     if (own.isEmpty()) {
-      all.skipped().add(Quoted.of(entryName) + " has no " + attribute);
+      all.skipped().add(Quoted.of(entryName) + " has no attribute " + attribute);
       return;
     }
     String name = own.getFirst();
     try {
       if (!new UserId(name, realm.id()).fitsInList()) {
-        throw new InvalidInput("a name with a comma");
+        throw new InvalidInput("the name contains a comma");
       }
       names.put(new LdapName(entryName), name);
     } catch (InvalidInput | InvalidNameException refused) {
-      all.skipped().add("'" + Quoted.of(name) + "' cannot be a user's name here");
+      all.skipped().add("'" + Quoted.of(name) + "' is not a valid user name");
       return;
     }
     Map<String, String> properties = new TreeMap<>();
@@ -221,9 +225,10 @@ public final class DirectoryReader {
       }
     }
     if (!UserFile.isName(name + "-" + realm.id())) {
-      all.skipped().add("'" + Quoted.of(name) + "' cannot be a group's name here");
+      all.skipped().add("'" + Quoted.of(name) + "' is not a valid group name");
     } else if (entry.getAttributes().get("member;range=0-1499") != null) {
-      all.skipped().add("group '" + name + "' has more members than the server tells at once");
+      all.skipped()
+          .add("group '" + name + "' has more members than the server returns in one response");
     } else {
       all.groups().put(name, members);
     }

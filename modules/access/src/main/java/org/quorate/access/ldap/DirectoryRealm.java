@@ -39,14 +39,14 @@ public final class DirectoryRealm implements ConnectionCheck {
       return WRONG;
     }
     DirectoryServer server = DirectoryServer.of(realm);
-    String last = "realm '" + realm.id() + "' names no server";
+    String last = "realm '" + realm.id() + "' has no server configured";
     for (String address : server.addresses()) {
       try {
         return check(server, address, realm, user, password);
       } catch (AuthenticationException refused) {
         return WRONG;
       } catch (NamingException | IOException away) {
-        last = address + " does not answer: " + away;
+        last = address + " is unreachable: " + away;
       }
     }
     return last;
@@ -76,11 +76,11 @@ public final class DirectoryRealm implements ConnectionCheck {
       }
       String attribute = realm.get("user_attr").orElse("uid");
       if (!RealmFile.isAttribute(attribute)) {
-        return "user_attr is no attribute's name";
+        return "user_attr is not a valid attribute name";
       }
       List<String> found = search.find(realm.get("base_dn").orElse(""), attribute, user);
       if (found.size() != 1) {
-        return found.isEmpty() ? "no such user" : "the name is not unique";
+        return found.isEmpty() ? "no such user" : "the user name matches several entries";
       }
       entry = found.getFirst();
     }

@@ -54,7 +54,7 @@ public record RealmSync(UserFile file, List<String> lines, List<UserId> gone) {
     }
     UserFile out = file.changed(List.of(), put);
     if (known.isEmpty()) {
-      lines.add("the directory names no user: nobody is taken away");
+      lines.add("the directory returned no users, so no users are removed");
       return new RealmSync(out, lines, gone);
     }
     List<UserId> vanished = new ArrayList<>();
@@ -114,7 +114,7 @@ public record RealmSync(UserFile file, List<String> lines, List<UserId> gone) {
       }
     }
     if (known.isEmpty()) {
-      lines.add("the directory names no group: none is taken away");
+      lines.add("the directory returned no groups, so no groups are removed");
       return new RealmSync(file, lines, gone);
     }
     List<UserEntry> removed = new ArrayList<>();

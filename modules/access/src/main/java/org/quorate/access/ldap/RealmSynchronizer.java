@@ -41,7 +41,10 @@ public final class RealmSynchronizer {
   Section directory(String name) {
     return realms
         .directory(name)
-        .orElseThrow(() -> new Refused("there is no directory realm '" + Quoted.of(name) + "'"));
+        .orElseThrow(
+            () ->
+                new Refused(
+                    "LDAP or Active Directory realm '" + Quoted.of(name) + "' does not exist"));
   }
 
   /**
@@ -54,7 +57,7 @@ public final class RealmSynchronizer {
     log.line("reading the directory of realm '" + name + "'");
     DirectoryListing listing = new DirectoryReader(realm, realms.password(name)).read();
     log.line(
-        "it has " + listing.users().size() + " users and " + listing.groups().size() + " groups");
+        "found " + listing.users().size() + " users and " + listing.groups().size() + " groups");
     listing.skipped().forEach(log::warn);
     if (dry) {
       RealmSync.of(users.file(), name, listing, wish).lines().forEach(log::line);

@@ -133,11 +133,11 @@ public final class SyncJobs {
                         SyncOptions.of(sync.directory(realm), job.properties()),
                         false,
                         log));
-        LOG.info("job '{}' runs as {}", job.id(), started);
+        LOG.info("realm sync job '{}' started as task {}", job.id(), started);
       }
       return now;
     } catch (IOException | RuntimeException again) {
-      LOG.warn("jobs that copy directories wait: {}", again.getMessage());
+      LOG.warn("realm sync jobs are postponed: {}", again.getMessage());
       return seen;
     }
   }

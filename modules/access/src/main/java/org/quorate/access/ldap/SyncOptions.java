@@ -39,11 +39,11 @@ public record SyncOptions(boolean users, boolean groups, boolean enableNew, Set<
     String scope = all.getOrDefault(SCOPE, "");
     if (!Set.of("users", "groups", "both").contains(scope)) {
       throw Refused.parameter(
-          SCOPE, "say what is copied: users, groups or both; the realm has no default");
+          SCOPE, "specify the sync scope (users, groups or both): the realm has no default");
     }
     String removed = all.getOrDefault(REMOVE_VANISHED, older(all));
     if (!REMOVED.matcher(removed).matches()) {
-      throw Refused.parameter(REMOVE_VANISHED, "'" + Quoted.of(removed) + "' is not known");
+      throw Refused.parameter(REMOVE_VANISHED, "unknown value '" + Quoted.of(removed) + "'");
     }
     return new SyncOptions(
         !scope.equals("groups"),

@@ -50,7 +50,7 @@ public final class PasswordConfirmation {
     // A missing password is no guess, and must not get the client's address banned.
 
     if (password.isEmpty() || !isRight(caller, client, password)) {
-      throw Refused.parameter(parameter, "this is not your own password");
+      throw Refused.parameter(parameter, "your current password is incorrect");
     }
   }
 
@@ -61,7 +61,7 @@ public final class PasswordConfirmation {
     if (!place.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new Refused(
           Refused.Reason.LIMIT,
-          "Too many password checks at once for user '" + user + "': try again later");
+          "Too many concurrent password checks for user '" + user + "': try again later");
     }
     try {
       String refusal = realms.wrong(user, password, client);

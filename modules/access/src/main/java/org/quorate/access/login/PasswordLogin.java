@@ -155,7 +155,7 @@ public final class PasswordLogin {
 
   private Answer code(UserId user, String code, Map<?, ?> asked) {
     if (factors.lockedUntil(user) > 0) {
-      return new Answer.Failed("too many wrong codes; see 'pveum user tfa unlock'");
+      return new Answer.Failed("too many failed two-factor attempts; see 'pveum user tfa unlock'");
     }
     return factors.accepts(user, code, asked)
         ? new Answer.In()

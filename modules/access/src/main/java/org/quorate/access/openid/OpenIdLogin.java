@@ -56,7 +56,8 @@ public final class OpenIdLogin {
   public UserId authenticate(String code, String signedState, String redirectUrl, String client) {
     LoginState state =
         LoginState.read(signedState, sessions.now(), sessions::signed)
-            .orElseThrow(() -> refused(client, "unknown", "the login took too long, or is forged"));
+            .orElseThrow(
+                () -> refused(client, "unknown", "the login state is invalid or has expired"));
     JsonNode claims;
     try {
       claims =
@@ -76,21 +77,23 @@ public final class OpenIdLogin {
     try {
       user = new UserId(name, realm.name());
       if (!user.fitsInList()) {
-        throw new InvalidInput("a user's name has no comma");
+        throw new InvalidInput("a user name must not contain a comma");
       }
     } catch (InvalidInput malformed) {
       throw refused(
           client,
           name + "@" + realm.name(),
-          "the claim '" + realm.usernameClaim() + "' is no user's name");
+          "claim '" + realm.usernameClaim() + "' is not a valid user name");
     }
     boolean isNew = users.file().user(user).isEmpty() && !users.file().isDamaged(user);
     if (isNew ? !realm.section().flag("autocreate", false) : !users.active(user)) {
-      throw refused(client, user.toString(), "no such user, or disabled, or expired");
+      throw refused(client, user.toString(), "the user does not exist, is disabled or has expired");
     }
     if (realms.requiresSecondFactor(realm.name())) {
       throw refused(
-          client, user.toString(), "an OpenID login cannot meet the option 'tfa' of domains.cfg");
+          client,
+          user.toString(),
+          "an OpenID login cannot satisfy the 'tfa' option in domains.cfg");
     }
     users.edit(file -> known(file, user, realm, claims));
 
@@ -102,7 +105,8 @@ public final class OpenIdLogin {
         .realm(name)
         .filter(one -> one.type().equals(OpenIdRealm.TYPE))
         .map(OpenIdRealm::of)
-        .orElseThrow(() -> Refused.parameter("realm", "there is no OpenID realm '" + name + "'"));
+        .orElseThrow(
+            () -> Refused.parameter("realm", "OpenID realm '" + name + "' does not exist"));
   }
 
   /** Who waits at the door learns no reason; the log does. */

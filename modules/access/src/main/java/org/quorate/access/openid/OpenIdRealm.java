@@ -57,8 +57,7 @@ public record OpenIdRealm(
     } catch (URISyntaxException malformed) {
       // Refused below.
     }
-    throw new Refused(
-        "realm '" + name + "': the provider's address '" + Quoted.of(text) + "' cannot be used");
+    throw new Refused("realm '" + name + "': invalid provider URL '" + Quoted.of(text) + "'");
   }
 
   /** Without the section, which has the client key. */

@@ -142,11 +142,11 @@ public final class ProviderClient {
               .build();
       JwtClaims claims = consumer.processToClaims(token);
       if (!nonce.equals(claims.getStringClaimValue("nonce"))) {
-        throw failed(realm, "its token is of another login");
+        throw failed(realm, "the ID token belongs to another login");
       }
       return claims;
     } catch (InvalidJwtException | JoseException | MalformedClaimException refused) {
-      throw failed(realm, "its token is refused: " + refused.getMessage());
+      throw failed(realm, "the ID token is invalid: " + refused.getMessage());
     }
   }
 
@@ -183,7 +183,7 @@ public final class ProviderClient {
     JsonNode document = answer(realm, request(realm.address(where)).GET());
     String issuer = document.path("issuer").asString("");
     if (!issuer.equals(realm.issuer())) {
-      throw failed(realm, "it calls itself '" + issuer + "': use that as issuer-url");
+      throw failed(realm, "it reports the issuer '" + issuer + "': use that as issuer-url");
     }
     kept.put(realm.issuer(), new Kept(document, now));
     return document;
@@ -201,15 +201,14 @@ public final class ProviderClient {
       try (InputStream body = response.body()) {
         byte[] bytes = body.readNBytes(ANSWER_MAX);
         if (response.statusCode() != 200) {
-          throw failed(
-              realm, asked.uri().getPath() + " answers with status " + response.statusCode());
+          throw failed(realm, asked.uri().getPath() + " returned status " + response.statusCode());
         }
         return JsonMapper.shared().readTree(bytes);
       }
     } catch (JacksonException noJson) {
-      throw failed(realm, asked.uri().getPath() + " answers no JSON");
+      throw failed(realm, asked.uri().getPath() + " did not return JSON");
     } catch (IOException away) {
-      throw failed(realm, "it cannot be reached: " + away);
+      throw failed(realm, "it is unreachable: " + away);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw failed(realm, "interrupted");
@@ -217,7 +216,7 @@ public final class ProviderClient {
   }
 
   private static Refused failed(OpenIdRealm realm, String why) {
-    return new Refused("the provider of realm '" + realm.name() + "': " + why);
+    return new Refused("OpenID provider of realm '" + realm.name() + "': " + why);
   }
 
   private static String challenge(String verifier) {

@@ -106,7 +106,7 @@ final class Pam {
       int status =
           (int) start.invokeExact(arena.allocateFrom(service), arena.allocateFrom(user), conv, out);
       if (status != SUCCESS) {
-        return new PasswordCheck.Answer.Wrong("PAM cannot be started: error " + status);
+        return new PasswordCheck.Answer.Wrong("cannot initialize PAM: error " + status);
       }
       MemorySegment handle = out.get(ADDRESS, 0);
       status = (int) item.invokeExact(handle, REMOTE_HOST, arena.allocateFrom(client));

@@ -49,7 +49,7 @@ public final class PamRealm implements PasswordCheck {
     }
     try {
       if (!places.tryAcquire(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-        return new Answer.Wrong("too many logins at once");
+        return new Answer.Wrong("too many concurrent logins");
       }
       CompletableFuture<Answer> answer = new CompletableFuture<>();
       Thread thread =

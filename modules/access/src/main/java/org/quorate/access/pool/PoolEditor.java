@@ -94,9 +94,9 @@ public final class PoolEditor {
         throw new Refused(
             "VM "
                 + String.join(", ", taken)
-                + " is in pool '"
+                + " is already in pool '"
                 + other.name()
-                + "': allow-move=1 takes it from there");
+                + "': set allow-move=1 to move it");
       }
 
       left = left.with(new UserEntry.Pool(other.name(), other.comment(), kept, other.storages()));

@@ -43,7 +43,7 @@ public final class PveRealm implements PasswordCheck {
           ? new Answer.Right()
           : WRONG;
     } catch (IllegalArgumentException damaged) {
-      return new Answer.Wrong("the password in priv/shadow.cfg is damaged");
+      return new Answer.Wrong("the password hash in priv/shadow.cfg is corrupt");
     }
   }
 

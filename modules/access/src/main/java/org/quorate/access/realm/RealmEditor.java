@@ -48,7 +48,8 @@ public final class RealmEditor {
 
   public void add(String name, String type, Settings settings) {
     if (!RealmFile.isElsewhere(type)) {
-      throw Refused.parameter("type", "there is one realm " + type + " already, and no more");
+      throw Refused.parameter(
+          "type", "a realm of type " + type + " already exists, and only one is allowed");
     }
     requireAnswer(settings, Section.of(type, name));
     edit(
@@ -90,7 +91,7 @@ public final class RealmEditor {
   public void delete(String name) {
     if (files.file().all(UserEntry.User.class).stream()
         .anyMatch(u -> u.id().realm().equals(name))) {
-      throw new Refused("realm '" + Quoted.of(name) + "' has users: delete them first");
+      throw new Refused("realm '" + Quoted.of(name) + "' still has users: delete them first");
     }
     edit(Optional.empty(), config -> config.without(find(config, name).id()));
     files.edit(file -> file.withoutObject("/access/realm/" + name));
@@ -122,7 +123,7 @@ public final class RealmEditor {
       String key = one.getKey();
 
       if (!RealmOptions.has(section.type(), key)) {
-        throw Refused.parameter(key, "a realm of type " + section.type() + " has no such");
+        throw Refused.parameter(key, "not supported by realms of type " + section.type());
       }
       out = one.getValue().isBlank() ? out.without(key) : out.with(key, one.getValue());
     }

@@ -82,12 +82,13 @@ public final class RealmOptions {
   public static Section checked(Section realm) {
     for (String key : NEEDED.getOrDefault(realm.type(), List.of())) {
       if (realm.get(key).isEmpty()) {
-        throw Refused.parameter(key, "a realm of type " + realm.type() + " needs this");
+        throw Refused.parameter(key, "required for realms of type " + realm.type());
       }
     }
     if (realm.get("cert").isPresent() != realm.get("certkey").isPresent()) {
       throw Refused.parameter(
-          realm.get("cert").isPresent() ? "certkey" : "cert", "a certificate is used with its key");
+          realm.get("cert").isPresent() ? "certkey" : "cert",
+          "a client certificate and its key must be set together");
     }
     return realm;
   }

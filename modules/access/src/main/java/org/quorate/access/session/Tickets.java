@@ -55,7 +55,7 @@ public final class Tickets {
       signature.update(data.getBytes(StandardCharsets.UTF_8));
       return signature.sign();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the ticket could not be signed: " + e.getMessage(), e);
+      throw new IllegalStateException("cannot sign the ticket: " + e.getMessage(), e);
     }
   }
 
@@ -173,7 +173,7 @@ public final class Tickets {
       mac.init(keys.csrfSecret());
       return mac.doFinal(text);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the text could not be signed: " + e.getMessage(), e);
+      throw new IllegalStateException("cannot sign the data: " + e.getMessage(), e);
     }
   }
 }

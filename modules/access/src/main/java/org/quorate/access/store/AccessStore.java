@@ -241,7 +241,7 @@ public final class AccessStore implements Privileges {
 
   private static Refused unavailable(IOException unreadable) {
     return new Refused(
-        "the users in /etc/pve cannot be read ("
+        "cannot read the user configuration in /etc/pve ("
             + unreadable.getMessage()
             + "): see 'systemctl status quorate-clusterfs'");
   }

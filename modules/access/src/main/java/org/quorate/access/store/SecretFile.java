@@ -80,7 +80,8 @@ public enum SecretFile {
       String line = lines.get(i);
       String[] parts = line.split(separator, 2);
       if (!line.isBlank() && !line.startsWith("#") && (parts.length < 2 || !isValue(parts[1]))) {
-        notices.add(new FileNotice(path, i + 1, "skipped: it is damaged or of an unknown format"));
+        notices.add(
+            new FileNotice(path, i + 1, "skipped: the line is corrupt or has an unknown format"));
       }
     }
     return notices;

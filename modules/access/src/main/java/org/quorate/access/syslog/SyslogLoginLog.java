@@ -45,7 +45,7 @@ public final class SyslogLoginLog implements LoginLog {
       // The C library keeps the pointer.
       openlog.invokeExact(Arena.global().allocateFrom(PROGRAM), LOG_PID, LOG_DAEMON);
     } catch (Throwable e) {
-      throw new IllegalStateException("the system's log cannot be opened: " + e, e);
+      throw new IllegalStateException("cannot open syslog: " + e, e);
     }
   }
 
@@ -56,7 +56,7 @@ public final class SyslogLoginLog implements LoginLog {
       MemorySegment format = arena.allocateFrom("%s");
       syslog.invokeExact(LOG_WARNING, format, arena.allocateFrom(line));
     } catch (Throwable e) {
-      LOG.warn("the system's log cannot be written: {}", e.toString());
+      LOG.warn("cannot write to syslog: {}", e.toString());
     }
   }
 

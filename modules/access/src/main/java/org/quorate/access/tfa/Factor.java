@@ -51,7 +51,7 @@ public sealed interface Factor {
 
     @Override
     public String description() {
-      return hashes.size() + " codes are left";
+      return hashes.size() + " recovery keys left";
     }
 
     @Override
@@ -84,7 +84,7 @@ public sealed interface Factor {
   record Elsewhere(String id, String type) implements Factor {
     @Override
     public String description() {
-      return "of Proxmox VE: add a new one";
+      return "created by Proxmox VE: add a new one";
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class FactorEditor {
     }
     if (totp.step(code, factors.now(), Long.MIN_VALUE / 2).isEmpty()) {
       throw Refused.parameter(
-          "value", "this is not the code that the app shows now: are both clocks right?");
+          "value", "invalid TOTP code: check the clocks of the node and the device");
     }
     return add(
         user, new Factor.App(UUID.randomUUID().toString(), description, factors.now(), true, totp));
@@ -70,7 +70,9 @@ public final class FactorEditor {
               own.indexOf(old),
               old.changed(description.orElse(old.description()), enabled.orElse(old.enabled()))
                   .orElseThrow(
-                      () -> new Refused("only apps and keys can be changed: add a new factor")));
+                      () ->
+                          new Refused(
+                              "only TOTP and WebAuthn entries can be updated: add a new entry instead")));
           return own;
         });
   }
@@ -89,7 +91,8 @@ public final class FactorEditor {
         user,
         own -> {
           if (own.size() >= FACTORS_MAX) {
-            throw new Refused(user + " has " + FACTORS_MAX + " second factors: delete one");
+            throw new Refused(
+                user + " has reached the limit of " + FACTORS_MAX + " second factors: delete one");
           }
           own.add(fresh);
           return own;
@@ -101,6 +104,9 @@ public final class FactorEditor {
     return factors.stream()
         .filter(one -> one.id().equals(id))
         .findFirst()
-        .orElseThrow(() -> new Refused("there is no second factor '" + Quoted.of(id) + "'"));
+        .orElseThrow(
+            () ->
+                new Refused(
+                    "two-factor authentication entry '" + Quoted.of(id) + "' does not exist"));
   }
 }

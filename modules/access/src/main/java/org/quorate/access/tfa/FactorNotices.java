@@ -17,7 +17,7 @@ public final class FactorNotices {
     if (path.equals(ProxmoxFactors.PATH)) {
       return ProxmoxFactors.read(text).isPresent()
           ? List.of()
-          : damaged(path, "only users whose second factors were set here can log in");
+          : damaged(path, "only users who enrolled their second factors in Quorate can log in");
     }
     try {
       var unused = FactorText.read(Optional.of(text));
@@ -29,6 +29,7 @@ public final class FactorNotices {
 
   private static List<FileNotice> damaged(String path, String consequence) {
     return List.of(
-        new FileNotice(path, 0, "it is damaged, so " + consequence + ": restore or remove it"));
+        new FileNotice(
+            path, 0, "the file is corrupt, so " + consequence + ": restore or remove it"));
   }
 }

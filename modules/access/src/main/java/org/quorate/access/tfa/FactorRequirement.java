@@ -49,7 +49,7 @@ public sealed interface FactorRequirement {
   private static FactorRequirement ofProxmoxVe(AccessStore files, UserId user, boolean required) {
     Optional<Map<String, List<Factor>>> file = SecondFactors.foreign(files);
     if (file.isEmpty()) {
-      return new Unsatisfiable(ProxmoxFactors.PATH + " is damaged: repair or remove it");
+      return new Unsatisfiable(ProxmoxFactors.PATH + " is corrupt: repair or remove it");
     }
     List<Factor> listed = file.get().get(user.toString());
     FactorRequirement found = among(listed == null ? List.of() : listed, required);
@@ -75,6 +75,7 @@ public sealed interface FactorRequirement {
 
   private static FactorRequirement notCheckable() {
     return new Unsatisfiable(
-        "the user's second factor is one of Proxmox VE: add a new one with 'pveum user tfa add', or clear the user's 'keys'");
+        "the user's second factor was created by Proxmox VE: add a new one with 'pveum user"
+            + " tfa add', or clear the user's 'keys'");
   }
 }

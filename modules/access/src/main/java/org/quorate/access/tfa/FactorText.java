@@ -42,7 +42,7 @@ final class FactorText {
     }
     try {
       if (!(JSON.readValue(text, Object.class) instanceof Map<?, ?> object)) {
-        throw damaged("it is no object");
+        throw damaged("it is not a JSON object");
       }
       object.forEach((user, factors) -> users.put(String.valueOf(user), factors(factors)));
       return users;
@@ -69,7 +69,7 @@ final class FactorText {
   }
 
   private static Refused damaged(String why) {
-    return new Refused(SecondFactors.PATH + " is damaged: " + why);
+    return new Refused(SecondFactors.PATH + " is corrupt: " + why);
   }
 
   private static Object present(Map<?, ?> one, String key) {

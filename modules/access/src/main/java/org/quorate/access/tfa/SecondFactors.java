@@ -236,7 +236,7 @@ public final class SecondFactors {
   public synchronized Map<String, Object> keyOptions(UserId user) {
     making.values().removeIf(begun -> now() - begun.at() > MAKING_SECONDS);
     if (making.size() >= MAKING_MAX) {
-      throw new Refused("too many keys are being made: try again in some minutes");
+      throw new Refused("too many pending WebAuthn registrations: try again in a few minutes");
     }
     String challenge = challenge();
     making.put(user, new Making(challenge, now()));
@@ -254,7 +254,8 @@ public final class SecondFactors {
       begun = making.remove(user);
     }
     if (begun == null || now() - begun.at() > MAKING_SECONDS) {
-      throw new InvalidInput("nobody asked for this key within the last minutes: begin again");
+      throw new InvalidInput(
+          "the WebAuthn challenge is unknown or has expired: restart the registration");
     }
     return SecurityKeys.made(id, description, now(), answer, begun.challenge(), domain());
   }

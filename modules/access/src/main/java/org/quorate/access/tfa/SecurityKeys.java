@@ -135,14 +135,14 @@ final class SecurityKeys {
       AttestedCredentialData credential =
           object == null ? null : object.getAuthenticatorData().getAttestedCredentialData();
       if (credential == null) {
-        throw new InvalidInput("the browser's answer has no key in it");
+        throw new InvalidInput("the WebAuthn response contains no credential");
       }
       return new Factor.Key(
           id, description, now, true, domain, encoded(CREDENTIALS.convert(credential)));
     } catch (WebAuthnException | InvalidInput refused) {
-      throw new InvalidInput("this key cannot be taken: " + refused.getMessage());
+      throw new InvalidInput("cannot register the security key: " + refused.getMessage());
     } catch (RuntimeException garbled) {
-      throw new InvalidInput("this is not what a browser makes of the challenge");
+      throw new InvalidInput("invalid WebAuthn response");
     }
   }
 

@@ -28,7 +28,7 @@ public final class AccessPath {
     String path = text.replaceAll("/+", "/");
     path = path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     if (!FORM.matcher(path).matches()) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a path of the access tree");
+      throw new InvalidInput("'" + Quoted.of(text) + "' is not a valid ACL path");
     }
     return path;
   }
@@ -42,7 +42,7 @@ public final class AccessPath {
     String path = normal(text);
     if (!KNOWN.matcher(path).matches()) {
       throw new InvalidInput(
-          "nothing has the path '"
+          "unknown ACL path '"
               + Quoted.of(text)
               + "': use /, /vms/ID, /nodes/NAME, /storage/ID, /pool/NAME, /access/groups/NAME,"
               + " /access/realm/NAME, /sdn/... or /mapping/...");

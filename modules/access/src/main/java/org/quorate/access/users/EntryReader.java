@@ -55,7 +55,7 @@ final class EntryReader {
   private UserEntry user() {
     UserId id = UserId.parse(field(1));
     if (id.isToken()) {
-      throw new InvalidInput("a user has no '!' in its realm");
+      throw new InvalidInput("the realm of a user ID must not contain '!'");
     }
     return new UserEntry.User(
         id, flag(2, "enable"), time(3), text(4), text(5), text(6), text(7), Secret.of(text(8)));
@@ -64,7 +64,7 @@ final class EntryReader {
   private UserEntry token() {
     UserId id = UserId.parse(field(1));
     if (!id.isToken()) {
-      throw new InvalidInput("a token is named USER@REALM!NAME");
+      throw new InvalidInput("a token ID must have the form USER@REALM!NAME");
     }
     // Privileges are separate unless the line clearly says that they are not.
     return new UserEntry.Token(id, time(2), !field(3).equals("0"), text(4));
@@ -75,7 +75,7 @@ final class EntryReader {
     Set<String> holders = list(3);
     Set<String> roles = list(4);
     if (holders.isEmpty() || roles.isEmpty()) {
-      throw new InvalidInput("this gives nobody anything: name users and roles");
+      throw new InvalidInput("the ACL entry is empty: specify users and roles");
     }
     return new UserEntry.Acl(propagate, AccessPath.normal(field(2)), holders, roles);
   }
@@ -91,7 +91,7 @@ final class EntryReader {
   private String name(int index) {
     String name = field(index);
     if (!NAME.matcher(name).matches()) {
-      throw new InvalidInput("'" + Quoted.of(name) + "' is not a name");
+      throw new InvalidInput("'" + Quoted.of(name) + "' is not a valid name");
     }
     return name;
   }
@@ -111,7 +111,7 @@ final class EntryReader {
     }
     if (text.length() > TIME_DIGITS || !text.matches("[0-9]+")) {
       throw new InvalidInput(
-          "expire is '" + Quoted.of(text) + "': use seconds since 1970, or 0 for never");
+          "expire is '" + Quoted.of(text) + "': use seconds since the epoch, or 0 for never");
     }
     return Long.parseLong(text);
   }
@@ -138,7 +138,7 @@ final class EntryReader {
     Set<String> privileges = list(index);
     for (String item : privileges) {
       if (!Roles.PRIVILEGES.contains(item)) {
-        notices.accept("there is no privilege '" + Quoted.of(item) + "'");
+        notices.accept("privilege '" + Quoted.of(item) + "' does not exist");
       }
     }
     return privileges;

@@ -87,9 +87,9 @@ public final class UserFile {
           if (entry == null) {
             notices.add(
                 new LineNotice(
-                    number, "'" + Quoted.of(line.split(":", 2)[0]) + "' is not known here"));
+                    number, "unknown entry type '" + Quoted.of(line.split(":", 2)[0]) + "'"));
           } else if (!seen.add(entry.key())) {
-            notices.add(new LineNotice(number, "this was there before: the last line counts"));
+            notices.add(new LineNotice(number, "duplicate entry: the last one applies"));
           }
         } catch (InvalidInput refused) {
           notices.add(new LineNotice(number, String.valueOf(refused.getMessage())));

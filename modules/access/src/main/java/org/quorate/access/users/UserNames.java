@@ -21,11 +21,11 @@ public final class UserNames {
       throw Refused.parameter(parameter, String.valueOf(malformed.getMessage()));
     }
     if (user.isToken()) {
-      throw Refused.parameter(parameter, "'" + user + "' is a token: name its user");
+      throw Refused.parameter(parameter, "'" + user + "' is an API token: specify its user");
     }
     if (!user.fitsInList()) {
       throw Refused.parameter(
-          parameter, "a user's name has no comma: lists of users are written with them");
+          parameter, "a user name must not contain a comma, which is the list separator");
     }
     return user;
   }

@@ -31,7 +31,7 @@ class UserFileTest {
     UserFile file = UserFile.parse(FILE + "user:nobody:1:\nacl:yes:/vms:@ops:PVEAdmin:\n");
     assertEquals(
         List.of(
-            "line 6: 'future' is not known here",
+            "line 6: unknown entry type 'future'",
             "line 9: 'nobody' is not a user id: use NAME@REALM",
             "line 10: propagate is 'yes': use 0 or 1"),
         file.notices().stream().map(Object::toString).toList());

@@ -213,10 +213,10 @@ class DirectoryLoginTest {
 
     // A filter that matches nobody is a slip, and not the end of everybody.
     assertThat(send("PUT", "/domains/corp", "filter", "uid=nobody")).isEqualTo(200);
-    assertThat(sync("remove-vanished=entry")).contains("nobody is taken away");
+    assertThat(sync("remove-vanished=entry")).contains("no users are removed");
     assertThat(Files.readString(file)).contains("anna@corp");
     assertThat(send("PUT", "/domains/corp", "password", "wrong")).isEqualTo(200);
-    assertThat(sync("scope=users")).contains("does not take bind_dn with its password");
+    assertThat(sync("scope=users")).contains("rejected bind_dn or its password");
   }
 
   @Test

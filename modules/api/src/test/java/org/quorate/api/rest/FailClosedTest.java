@@ -138,7 +138,7 @@ class FailClosedTest {
   void anUnreadableFileAdmitsNobodyWhoseLoginDependsOnIt(String file) throws IOException {
     Files.deleteIfExists(accounts.etcPve().resolve(file));
     Files.createDirectories(accounts.etcPve().resolve(file));
-    assertThat(notices()).contains(file + ": it cannot be read");
+    assertThat(notices()).contains(file + ": cannot read the file");
     assertThat(accounts.login(ANNA).status()).isIn(401, 500);
     if (!file.equals("priv/shadow.cfg")) {
       assertThat(accounts.login(ROOT).status()).isIn(401, 500);

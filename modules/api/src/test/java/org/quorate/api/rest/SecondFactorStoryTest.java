@@ -143,7 +143,7 @@ class SecondFactorStoryTest {
     String wish =
         form("type", "webauthn", "challenge", begun, "description", "ring", "value", made);
     done(root.send("POST", add, wish));
-    assertThat(root.send("POST", add, wish).body()).contains("begin again");
+    assertThat(root.send("POST", add, wish).body()).contains("restart the registration");
     done(root.send("POST", add, "type=webauthn"));
     assertThat(root.send("POST", add, "type=webauthn&value={}").status()).isEqualTo(400);
     assertThat(root.get(add).data()).asString().contains("type=webauthn", "description=ring");
@@ -176,7 +176,7 @@ class SecondFactorStoryTest {
       assertThat(login("password1", "otp", "totp:000000").status()).isEqualTo(401);
     }
     assertThat(login("password1", "otp", code(0)).status()).isEqualTo(401);
-    assertThat(node.failures.getLast()).contains("too many wrong codes");
+    assertThat(node.failures.getLast()).contains("too many failed two-factor attempts");
     done(root.send("PUT", ACCESS + "/users/anna@pve/unlock-tfa", ""));
     done(login("password1", "otp", code(0)));
   }
@@ -214,7 +214,7 @@ class SecondFactorStoryTest {
     done(login("password1", "otp", code(0)));
     Files.writeString(file, "{\"users\":{\"anna@pve\":{\"webauthn\":[{\"id\":\"k\"}]}}}");
     assertThat(login("password1").status()).isEqualTo(401);
-    assertThat(node.failures.getLast()).contains("is one of Proxmox VE: add a new one");
+    assertThat(node.failures.getLast()).contains("was created by Proxmox VE: add a new one");
     done(root.send("DELETE", ACCESS + "/tfa/anna@pve/webauthn", null));
     assertThat(done(login("password1")).get("NeedTFA")).isNull();
     done(root.send("DELETE", ACCESS + "/users/anna@pve", null));

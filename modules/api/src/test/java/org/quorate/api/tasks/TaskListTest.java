@@ -145,7 +145,7 @@ class TaskListTest {
     tasks.found(new VmId(101), "it does not run");
     tasks.found(Set.of("clusterjoin"), "undone");
     assertThat(Files.readString(directory.resolve("0").resolve(lost.toString())))
-        .startsWith("began\ninterrupted: quorate-api ended")
+        .startsWith("began\ninterrupted: quorate-api stopped")
         .endsWith("\nVM 100: it runs\n");
     assertThat(status(lost).get("exitstatus")).isEqualTo("unexpected status");
     assertThat(directory.resolve("0").resolve(done.toString())).hasContent("began\nTASK OK");
@@ -240,7 +240,7 @@ class TaskListTest {
       started.add(tasks.start("x", "", UserId.ROOT, log -> end.await()));
     }
     assertThatThrownBy(() -> tasks.start("x", "", UserId.ROOT, log -> {}))
-        .hasMessageContaining("wait until some have ended");
+        .hasMessageContaining("wait until some have finished");
     end.countDown();
     await().until(() -> tasks.active().isEmpty());
     assertThat(started).doesNotHaveDuplicates();

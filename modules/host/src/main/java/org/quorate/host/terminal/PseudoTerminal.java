@@ -42,9 +42,9 @@ public final class PseudoTerminal implements AutoCloseable {
     master = done("open /dev/ptmx", kernel.open("/dev/ptmx"));
     try {
       byte[] number = word(0);
-      var unused = done("unlock a terminal", kernel.ioctl(master, TIOCSPTLCK, number));
-      unused = done("name a terminal", kernel.ioctl(master, TIOCGPTN, number));
-      unused = done("use a terminal", kernel.ioctl(master, FIONBIO, word(1)));
+      var unused = done("unlock the pseudo-terminal", kernel.ioctl(master, TIOCSPTLCK, number));
+      unused = done("get the name of the pseudo-terminal", kernel.ioctl(master, TIOCGPTN, number));
+      unused = done("use the pseudo-terminal", kernel.ioctl(master, FIONBIO, word(1)));
       resize(columns, rows);
       List<String> argv = new ArrayList<>(command);
       argv.add("pts/" + ByteBuffer.wrap(number).order(ByteOrder.nativeOrder()).getInt());

@@ -53,7 +53,7 @@ public final class MetricSender {
       servers = configured.all().stream().filter(MetricServers::isEnabled).toList();
       measurements = servers.isEmpty() ? List.of() : Measurement.of(rows.get());
     } catch (IOException | RuntimeException notNow) {
-      LOG.debug("no figures are told: {}", notNow.getMessage());
+      LOG.debug("cannot send metrics: {}", notNow.getMessage());
       return;
     }
     for (Section server : servers) {
@@ -68,7 +68,7 @@ public final class MetricSender {
         LOG.warn(
             "metric server '{}' {}",
             server.id(),
-            problem.isEmpty() ? "takes figures again" : "does not take figures: " + problem);
+            problem.isEmpty() ? "accepts metrics again" : "does not accept metrics: " + problem);
       }
       failing.put(server.id(), problem);
     }

@@ -90,7 +90,7 @@ public record MetricServer(Section settings, Secret token) {
   private InetSocketAddress address() throws IOException {
     InetSocketAddress address = new InetSocketAddress(settings.get("server").orElse(""), port());
     if (address.isUnresolved()) {
-      throw new IOException("'" + address.getHostString() + "' has no address");
+      throw new IOException("cannot resolve '" + address.getHostString() + "'");
     }
     return address;
   }
@@ -159,13 +159,14 @@ public record MetricServer(Section settings, Secret token) {
       try {
         request.header("Authorization", "Token " + token.reveal());
       } catch (IllegalArgumentException quotesTheToken) {
-        throw new IOException("its token has characters that HTTP does not allow: set it again");
+        throw new IOException(
+            "the token contains characters that HTTP does not allow: set it again");
       }
     }
     HttpResponse<Void> response =
         http.get().send(request.build(), HttpResponse.BodyHandlers.discarding());
     if (response.statusCode() / 100 != 2) {
-      throw new IOException("it answers with status " + response.statusCode());
+      throw new IOException("the server returned status " + response.statusCode());
     }
   }
 

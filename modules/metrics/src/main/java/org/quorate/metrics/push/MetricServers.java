@@ -126,7 +126,7 @@ public final class MetricServers {
     }
     for (String key : List.of("server", "port")) {
       if (out.get(key).isEmpty()) {
-        throw Refused.parameter(key, "a metric server needs this");
+        throw Refused.parameter(key, "required for a metric server");
       }
     }
     return out;

@@ -99,7 +99,7 @@ public final class GuestHistory {
 
     return CompletableFuture.<Object>supplyAsync(
             () -> peers.guestHistory(node, vmid, frame, peaks),
-            task -> Thread.ofVirtual().name("figures of " + node).start(task))
+            task -> Thread.ofVirtual().name("metrics of " + node).start(task))
         .completeOnTimeout(List.of(), PATIENCE_SECONDS, TimeUnit.SECONDS)
         .exceptionally(failed -> List.of());
   }

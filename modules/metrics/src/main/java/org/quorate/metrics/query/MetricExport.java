@@ -122,7 +122,7 @@ public final class MetricExport {
 
     return CompletableFuture.<Collection<?>>supplyAsync(
             () -> peers.lastHour(node, start),
-            task -> Thread.ofVirtual().name("figures of " + node).start(task))
+            task -> Thread.ofVirtual().name("metrics of " + node).start(task))
         .completeOnTimeout(List.of(), PATIENCE_SECONDS, TimeUnit.SECONDS)
         .exceptionally(away -> List.of());
   }

@@ -179,7 +179,7 @@ public final class MetricStore implements AutoCloseable {
     try {
       removeOld();
     } catch (IOException later) {
-      LOG.debug("old figures stay: {}", later.getMessage());
+      LOG.debug("cannot remove old metrics: {}", later.getMessage());
     }
   }
 
@@ -211,7 +211,7 @@ public final class MetricStore implements AutoCloseable {
       Files.createDirectories(directory);
       one.run();
     } catch (IOException full) {
-      LOG.info("figures wait to be written: {}", full.getMessage());
+      LOG.info("cannot write metrics, will retry: {}", full.getMessage());
     }
   }
 

@@ -48,7 +48,7 @@ final class RingFile implements Closeable {
     private static final long serialVersionUID = 1L;
 
     Unreadable(Path file) {
-      super(file + " has no history that this version reads");
+      super(file + " is not a metrics file that this version can read");
     }
   }
 

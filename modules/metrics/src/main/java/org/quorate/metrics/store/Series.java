@@ -93,7 +93,7 @@ final class Series {
     } catch (RingFile.Unreadable other) {
       Path aside = file.resolveSibling(file.getFileName() + ".unreadable");
       Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
-      LOG.warn("{}: it is now {}, and a new one begins", other.getMessage(), aside);
+      LOG.warn("{}: renamed it to {} and started a new file", other.getMessage(), aside);
       return RingFile.make(file, kind);
     }
   }

@@ -170,7 +170,7 @@ class MetricStoreTest {
         } catch (RingFile.Unreadable refused) {
           assertThat(refused)
               .as(Seeds.replay(getClass()))
-              .hasMessageContaining("no history that this version reads");
+              .hasMessageContaining("not a metrics file that this version can read");
         }
       }
     }

@@ -55,7 +55,8 @@ final class RecoveryLoop {
 
   void register(OperationKind kind, Recovery recovery) {
     if (registrations.putIfAbsent(kind.name(), new Registration(kind, recovery)) != null) {
-      throw new IllegalArgumentException("operation kind " + kind.name() + " has a recovery");
+      throw new IllegalArgumentException(
+          "operation kind " + kind.name() + " already has a recovery handler");
     }
     wake();
   }
@@ -134,7 +135,8 @@ final class RecoveryLoop {
   void recoverNow(OperationKind kind) throws IOException, InterruptedException {
     Registration registration = registrations.get(kind.name());
     if (registration == null) {
-      throw new IllegalArgumentException("operation kind " + kind.name() + " has no recovery");
+      throw new IllegalArgumentException(
+          "operation kind " + kind.name() + " has no recovery handler");
     }
     for (Operation operation : files.list(kind)) {
       if (claims.claim(operation.id(), State.RECOVERING)) {

@@ -56,7 +56,10 @@ public final class RunningTask implements Progress {
   synchronized void logFailed(IOException cause) {
     if (!logFailed) {
       logFailed = true;
-      LOG.warn("cannot write the log of {}, which continues here: {}", upid, cause.getMessage());
+      LOG.warn(
+          "cannot write the task log of {}, logging to the journal instead: {}",
+          upid,
+          cause.getMessage());
     }
   }
 

@@ -46,7 +46,7 @@ public final class TaskLimits {
   private static void require(NodeName node, long running, int limit, String whose) {
     if (running >= limit) {
       throw new Refused(
-          "%d tasks of %s are running on %s, which is the limit: wait until some have ended"
+          "%d tasks of %s are running on %s, which is the limit: wait until some have finished"
               .formatted(limit, whose, node));
     }
   }

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class TaskList implements Tasks {
 
   private static final String INTERRUPTED =
-      "interrupted: quorate-api ended while this task ran; what follows was found at its next"
-          + " start, and more is in 'journalctl -u quorate-api'";
+      "interrupted: quorate-api stopped while this task was running; the following state"
+          + " was found at its next start, see 'journalctl -u quorate-api' for details";
 
   /** Tasks about many guests, which no id names. */
   private static final Set<String> ABOUT_MANY =
@@ -141,7 +141,7 @@ public final class TaskList implements Tasks {
     try {
       files.addLine(task, line);
     } catch (IOException full) {
-      LOG.warn("the log of {} cannot be written: {}", task, full.getMessage());
+      LOG.warn("cannot write the task log of {}: {}", task, full.getMessage());
     }
   }
 
@@ -214,7 +214,7 @@ public final class TaskList implements Tasks {
     try {
       return files.readIndex();
     } catch (IOException e) {
-      throw new Refused("the task index cannot be read: " + e.getMessage(), e);
+      throw new Refused("cannot read the task index: " + e.getMessage(), e);
     }
   }
 
@@ -268,7 +268,7 @@ public final class TaskList implements Tasks {
     try {
       files.append(ended);
     } catch (IOException e) {
-      LOG.warn("task {} is missing in the index: {}", ended.upid(), e.getMessage());
+      LOG.warn("cannot add task {} to the index: {}", ended.upid(), e.getMessage());
     }
   }
 
@@ -281,7 +281,7 @@ public final class TaskList implements Tasks {
     try {
       files.writeActive(running.keySet());
     } catch (IOException e) {
-      LOG.warn("the list of running tasks cannot be written: {}", e.getMessage());
+      LOG.warn("cannot write the list of active tasks: {}", e.getMessage());
     }
   }
 }
