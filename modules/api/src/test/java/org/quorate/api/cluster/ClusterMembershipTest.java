@@ -254,7 +254,8 @@ class ClusterMembershipTest {
       cuts++;
     }
     assertThat(cuts).isEqualTo(2);
-    assertThatThrownBy(() -> admission().remove(NODE2)).hasMessageContaining("no node node2");
+    assertThatThrownBy(() -> admission().remove(NODE2))
+        .hasMessageContaining("Node node2 is not in the cluster");
   }
 
   private boolean isRemovedAfterAPowerCutAt(int step) throws Exception {

@@ -145,7 +145,7 @@ class CrmCommandMethodsTest extends HaStory {
     refused(Verb.POST, STATUS + "/disarm-ha", Map.of("resource-mode", "ignore"), "already");
     for (String state : List.of("fence", "recovery", "migrate", "relocate", "freeze")) {
       write("ha/manager_status", status(state));
-      refused(Verb.POST, move, there, "in state " + state);
+      refused(Verb.POST, move, there, "in the transient state " + state);
     }
     assertThat(directory.resolve("ha/crm_commands")).doesNotExist();
     write("ha/manager_status", "{\"disarm\":{\"mode\":\"freeze\",\"state\":\"disarmed\"}}");

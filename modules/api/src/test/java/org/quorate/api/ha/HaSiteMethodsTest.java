@@ -42,7 +42,7 @@ class HaSiteMethodsTest extends HaStory {
         "node 'node9' is not in this cluster");
     refused(Verb.POST, SITES, Map.of("site", "node1", "nodes", "node1"), "is a node");
     refused(Verb.POST, SITES, Map.of("site", "east", "nodes", "node1"), "already");
-    refused(Verb.PUT, SITES + "/west", Map.of("nodes", "node1"), "no site 'west'");
+    refused(Verb.PUT, SITES + "/west", Map.of("nodes", "node1"), "site 'west' does not exist");
   }
 
   @Test

@@ -74,6 +74,6 @@ class QuorumNowTest {
     ClusterFsClient nobody = new ClusterFsClient(dir.resolve("none.sock"), Duration.ofSeconds(1));
     var view = new QuorumNow(nobody, new ClusterFsView(nobody), dir).look();
     assertThat(view.state()).isEqualTo(State.SETTLING);
-    assertThat(view.because()).contains("quorate-clusterfs does not answer");
+    assertThat(view.because()).contains("cannot connect to quorate-clusterfs");
   }
 }

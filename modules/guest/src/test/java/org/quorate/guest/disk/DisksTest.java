@@ -142,7 +142,7 @@ class DisksTest {
     Files.write(giant, bytes);
     assertThatThrownBy(() -> take(giant))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("larger than 128 TiB");
+        .hasMessageContaining("above the limit of 128 TiB");
     assertThat(dir.resolve("store/images"))
         .satisfiesAnyOf(
             path -> assertThat(path).doesNotExist(), path -> assertThat(path).isEmptyDirectory());

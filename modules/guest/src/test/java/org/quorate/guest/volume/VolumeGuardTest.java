@@ -316,18 +316,22 @@ class VolumeGuardTest {
     VolumeId id = VolumeId.parse("store:backup/" + name);
     DirectoryFiles files = node.wiring().runtime.storages.files(id.storage());
 
-    assertThatThrownBy(() -> files.delete(id)).hasMessageContaining("lacks 'backup'");
-    assertThatThrownBy(() -> files.keep(id, false)).hasMessageContaining("lacks 'backup'");
-    assertThatThrownBy(() -> files.note(id, "")).hasMessageContaining("lacks 'backup'");
+    assertThatThrownBy(() -> files.delete(id))
+        .hasMessageContaining("not configured for content type 'backup'");
+    assertThatThrownBy(() -> files.keep(id, false))
+        .hasMessageContaining("not configured for content type 'backup'");
+    assertThatThrownBy(() -> files.note(id, ""))
+        .hasMessageContaining("not configured for content type 'backup'");
     assertThat(archive).exists();
   }
 
   @ParameterizedTest
   @CsvSource({
     "none, '', san:0.0.1.scsi-36001405e6f, images",
-    "images, 'base san:0.0.1.scsi-36001405e6f', san:0.0.1.scsi-36001405e6f, holds storage 'group'",
-    "images, 'base san:0.0.1.scsi-36001405e6f', san:lun1, holds storage 'group'",
-    "images, 'base san:0.0.1.scsi-36001405e6f', san:0.0.1, holds storage 'group'"
+    "images, 'base san:0.0.1.scsi-36001405e6f', san:0.0.1.scsi-36001405e6f, is the base"
+        + " volume of storage 'group'",
+    "images, 'base san:0.0.1.scsi-36001405e6f', san:lun1, is the base volume of storage 'group'",
+    "images, 'base san:0.0.1.scsi-36001405e6f', san:0.0.1, is the base volume of storage 'group'"
   })
   void aLunThatIsNotForGuestsCannotBeAttachedOrStarted(
       String content, String base, String lun, String why) throws Exception {
