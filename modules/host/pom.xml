@@ -22,6 +22,14 @@
       <artifactId>operations</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>clusterfs</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -54,7 +54,7 @@ class ArchitectureTest {
           Map.entry("operations", List.of("model")),
           Map.entry("access", List.of("model", "operations")),
           Map.entry("cluster", List.of("model", "corosync", "clusterfs", "operations")),
-          Map.entry("host", List.of("model", "operations")),
+          Map.entry("host", List.of("model", "clusterfs", "storage", "operations")),
           Map.entry("metrics", List.of("model", "operations")),
           Map.entry(
               "api",

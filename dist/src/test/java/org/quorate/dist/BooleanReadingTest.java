@@ -47,7 +47,7 @@ class BooleanReadingTest {
           Map.entry("model/process/OomScore.java", "oom_score_adj"), // a number
           Map.entry("fencing/watchdog/DriverClass.java", "\"Y\""), // sysfs
           Map.entry("fencing/agent/IpmiSession.java", "power_wait"), // a number
-          Map.entry("api/host/network/NetworkInterfaces.java", "\"yes\"")); // interfaces(5)
+          Map.entry("host/network/NetworkInterfaces.java", "\"yes\"")); // interfaces(5)
 
   @Test
   void mainCodeComparesNoTextWithABooleanLiteral() {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import org.quorate.api.host.HostCommands;
+import org.quorate.host.command.HostCommands;
 
 /** Whether the host goes down while quorate-ha does not run, so that nobody stops HA's guests. */
 public record HaAbsence(HostCommands host) implements BooleanSupplier {

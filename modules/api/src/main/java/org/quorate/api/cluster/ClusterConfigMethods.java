@@ -25,7 +25,6 @@ import org.quorate.api.cluster.join.JoinCheck;
 import org.quorate.api.cluster.join.OwnAddress;
 import org.quorate.api.pki.ClusterKeys;
 import org.quorate.api.rest.RestServer;
-import org.quorate.api.services.Services;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.corosync.conf.ConfNode;
@@ -33,6 +32,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.corosync.status.IsolationReason;
+import org.quorate.host.system.Services;
 import org.quorate.model.NodeName;
 
 /** {@code /cluster/config/**}: create, join, look at and change the list of nodes. */

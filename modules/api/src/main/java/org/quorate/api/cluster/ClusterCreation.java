@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
-import org.quorate.api.services.Services;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.host.system.Services;
 import org.quorate.model.Progress;
 import org.quorate.model.Secret;
 

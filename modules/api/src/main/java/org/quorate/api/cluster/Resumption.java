@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.quorate.api.services.Services;
+import org.quorate.host.system.Services;
 import org.quorate.model.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -17,6 +17,7 @@ import java.util.logging.Level;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.AccessControl;
+import org.quorate.access.acl.RemovedObjects;
 import org.quorate.access.pam.PamRealm;
 import org.quorate.access.session.Sessions;
 import org.quorate.access.store.AccessStore;
@@ -59,22 +60,16 @@ import org.quorate.api.console.TicketMethods;
 import org.quorate.api.disks.DiskMethods;
 import org.quorate.api.hardware.CpuModelMethods;
 import org.quorate.api.hardware.HardwareMethods;
-import org.quorate.api.hardware.HostDevices;
 import org.quorate.api.hardware.MappingMethods;
 import org.quorate.api.history.HistoryMethods;
-import org.quorate.api.host.Host;
-import org.quorate.api.host.HostCommands;
 import org.quorate.api.host.HostMethods;
-import org.quorate.api.host.HostPrograms;
 import org.quorate.api.host.LogMethods;
 import org.quorate.api.host.ReportMethods;
 import org.quorate.api.host.ServiceMethods;
 import org.quorate.api.host.ShellMethods;
 import org.quorate.api.host.SystemMethods;
-import org.quorate.api.host.network.NetworkChanges;
-import org.quorate.api.host.network.NetworkFiles;
+import org.quorate.api.host.network.NetworkChangeMethods;
 import org.quorate.api.host.network.NetworkMethods;
-import org.quorate.api.host.network.Reload;
 import org.quorate.api.local.CommandLines;
 import org.quorate.api.local.LocalServer;
 import org.quorate.api.metrics.ExportMethods;
@@ -103,7 +98,6 @@ import org.quorate.api.replication.ReplicaHostMethods;
 import org.quorate.api.replication.ReplicationMethods;
 import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.rest.RestServer;
-import org.quorate.api.services.Systemctl;
 import org.quorate.api.storage.ImportMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.tasks.OperationMethods;
@@ -134,6 +128,13 @@ import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.watchdog.Protection;
+import org.quorate.host.HostModule;
+import org.quorate.host.command.HostCommands;
+import org.quorate.host.hardware.CustomCpuModels;
+import org.quorate.host.hardware.HostDevices;
+import org.quorate.host.network.WakeOnLan;
+import org.quorate.host.status.HostStatus;
+import org.quorate.host.system.Systemctl;
 import org.quorate.metrics.Metrics;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.InvalidInput;
@@ -164,9 +165,6 @@ public final class ApiDaemon implements AutoCloseable {
 
   /** It answers within milliseconds; who starts a guest should soon hear that it does not. */
   private static final Duration QUORUM_LIMIT = Duration.ofSeconds(5);
-
-  /** Corosync misses a node within 10 s; a watchdog waits for 60. */
-  private static final Duration REJOIN_LIMIT = Duration.ofSeconds(20);
 
   private static final Logger LOG = LoggerFactory.getLogger(ApiDaemon.class);
 
@@ -214,7 +212,7 @@ public final class ApiDaemon implements AutoCloseable {
             settings.state().resolve("operations"),
             settings.run().resolve("quorate/operations"),
             tasks::report);
-    Host host = new Host(Path.of("/proc"), Path.of("/"));
+    HostStatus host = new HostStatus(Path.of("/proc"), Path.of("/"));
     Storages storages = new Storages(settings.etcPve().resolve("storage.cfg"), settings.node());
     https = new HttpsEndpoint(settings, cluster);
     QuorumNow quorum =
@@ -258,34 +256,30 @@ public final class ApiDaemon implements AutoCloseable {
 
     List<MethodSet> methods = new ArrayList<>();
     methods.add(new HostMethods(host, clock));
-    HostCommands programs = new HostPrograms();
-    methods.add(new ServiceMethods(programs));
-    methods.add(new LogMethods(programs));
-    methods.add(
-        new DiskMethods(
-            programs,
-            StorageMethods.storageFile(tree, fileLocks::hold),
+    HostModule server =
+        new HostModule(
             settings.node(),
-            Path.of("/")));
-    NetworkFiles network = new NetworkFiles(Path.of("/"));
-    Reload reload =
-        new Reload(
-            Path.of("/"),
-            network,
-            programs,
+            tree,
+            fileLocks::hold,
+            StorageMethods.storageFile(tree, fileLocks::hold),
+            journal,
             () -> members(cluster),
-            REJOIN_LIMIT,
             log -> guests.nics().repair(log));
-    methods.add(new NetworkMethods(Path.of("/"), network));
-    methods.add(new NetworkChanges(network, reload));
-    methods.add(new SystemMethods(Path.of("/"), programs));
-    methods.add(new ReportMethods(Path.of("/"), programs));
+    HostCommands programs = server.commands();
+    methods.add(new ServiceMethods(server.services()));
+    methods.add(new LogMethods(server.log()));
+    methods.add(new DiskMethods(server.disks()));
+    methods.add(new NetworkMethods(server.networkStatus(), server.networkFiles()));
+    methods.add(new NetworkChangeMethods(server.networkEditor(), server.networkReload()));
+    methods.add(new SystemMethods(server.settings()));
+    methods.add(new ReportMethods(server.diagnostics()));
     methods.add(new CapabilityMethods(programs, tree));
-    methods.add(new CpuModelMethods(new SectionFile(tree, fileLocks::hold, CpuModelMethods.FILE)));
+    methods.add(new CpuModelMethods(new SectionFile(tree, fileLocks::hold, CustomCpuModels.FILE)));
     methods.add(new HardwareMethods(HostDevices.HERE));
     methods.add(
-        new MappingMethods(tree, fileLocks::hold, HostDevices.HERE, settings.node(), https));
-    methods.add(new WakeMethods(tree, WakeMethods.PORT));
+        new MappingMethods(
+            new RemovedObjects(tree, fileLocks::hold), server.mappings(), settings.node(), https));
+    methods.add(new WakeMethods(tree, new WakeOnLan(WakeOnLan.PORT)));
     methods.add(new BatchMethods(this::table));
     methods.add(new OptionMethods(tree, fileLocks::hold));
     methods.add(new TaskMethods(tasks));
@@ -483,10 +477,7 @@ public final class ApiDaemon implements AutoCloseable {
             line -> clusterLog(clusterFs, SYSLOG_ERROR, line),
             line -> clusterLog(clusterFs, SYSLOG_INFO, line))
         .watch(scheduler, guests.pauses(), publisher::wake);
-    watching =
-        List.of(
-            WitnessWatch.start(settings.etcPve(), settings.node(), clusterFs),
-            Thread.ofVirtual().name("network").start(reload::resume));
+    watching = List.of(WitnessWatch.start(settings.etcPve(), settings.node(), clusterFs));
     watch =
         clusterFs.watch(
             event -> {

@@ -2,24 +2,24 @@ package org.quorate.api.daemon;
 
 import java.util.List;
 import java.util.Map;
-import org.quorate.api.host.Host;
 import org.quorate.api.overview.ClusterMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.cluster.status.GuestStates;
 import org.quorate.cluster.status.StatusPublisher;
+import org.quorate.host.status.HostStatus;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.StorageId;
 import org.quorate.operations.tasks.TaskList;
 
 /** What this node tells the others of itself; the history of figures keeps the same readings. */
 final class NodeState {
-  private final Host host;
+  private final HostStatus host;
   private final StorageMethods storages;
   private final TaskList tasks;
   private final MetricStore history;
 
-  NodeState(Host host, StorageMethods storages, TaskList tasks, MetricStore history) {
+  NodeState(HostStatus host, StorageMethods storages, TaskList tasks, MetricStore history) {
     this.host = host;
     this.storages = storages;
     this.tasks = tasks;
@@ -32,8 +32,8 @@ final class NodeState {
 
   private Map<String, Object> node() {
     host.sample();
-    history.node(host.history());
-    return host.figures();
+    history.node(host.metrics());
+    return host.summary();
   }
 
   private List<Map<String, Object>> storages() {

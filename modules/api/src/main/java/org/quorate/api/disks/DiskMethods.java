@@ -1,29 +1,22 @@
 package org.quorate.api.disks;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
-import org.quorate.api.host.HostCommands;
-import org.quorate.model.NodeName;
-import org.quorate.storage.config.StorageFile;
+import org.quorate.host.disks.DiskManagement;
 
 /** All of {@code /nodes/{node}/disks}. */
 public final class DiskMethods implements MethodSet {
   private final List<MethodSet> parts;
 
-  /**
-   * @param root of the host's files
-   */
-  public DiskMethods(HostCommands host, StorageFile file, NodeName node, Path root) {
-    DiskStorages storages = new DiskStorages(file, node);
+  public DiskMethods(DiskManagement disks) {
     parts =
         List.of(
-            new LocalDiskMethods(host),
-            new DirectoryMethods(host, storages, root),
-            new VolumeGroupMethods(host, storages),
-            new ZfsMethods(host, storages));
+            new LocalDiskMethods(disks.disks()),
+            new DirectoryMethods(disks.directories()),
+            new VolumeGroupMethods(disks.lvm()),
+            new ZfsMethods(disks.zfs()));
   }
 
   @Override

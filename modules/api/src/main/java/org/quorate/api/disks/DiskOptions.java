@@ -1,8 +1,11 @@
 package org.quorate.api.disks;
 
+import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
+import org.quorate.host.disks.DiskCleanup;
+import org.quorate.host.disks.DiskOperation;
 
 /** What may be said whenever disks become something, or stop being it. */
 final class DiskOptions {
@@ -26,5 +29,20 @@ final class DiskOptions {
     return Parameters.builder()
         .optional("cleanup-config", Type.BOOLEAN, "Also take this node out of the storage's nodes")
         .optional("cleanup-disks", Type.BOOLEAN, "Also wipe the disks");
+  }
+
+  static boolean addsStorage(Call call) {
+    return call.flag("add_storage", false);
+  }
+
+  static DiskCleanup cleanup(Call call) {
+    return new DiskCleanup(call.flag("cleanup-config", false), call.flag("cleanup-disks", false));
+  }
+
+  /** Runs the operation as a task of the caller, and returns its UPID. */
+  static String start(Call call, DiskOperation operation) {
+    return call.tasks()
+        .start(operation.type(), operation.subject(), call.user(), operation.steps()::run)
+        .toString();
   }
 }

@@ -1,3 +1,3 @@
-/** A node's own disks: what uses them, how healthy they are, and storages made of them. */
+/** The API methods for a node's local disks. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.disks;

@@ -1,12 +1,7 @@
 package org.quorate.api.hardware;
 
-import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -15,41 +10,31 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.config.CpuModels;
-import org.quorate.model.Quoted;
-import org.quorate.model.config.Section;
-import org.quorate.model.config.SectionConfig;
+import org.quorate.host.hardware.CustomCpuModels;
 import org.quorate.model.tree.SectionFile;
 
 /** {@code /cluster/qemu/custom-cpu-models}: CPU types that the cluster defines for its guests. */
 public final class CpuModelMethods implements MethodSet {
-  /** Below {@code /etc/pve}. */
-  public static final String FILE = "virtual-guest/cpu-models.conf";
 
   private static final String ALL = "/cluster/qemu/custom-cpu-models";
   private static final String ONE = ALL + "/{cputype}";
-  private static final String KIND = "cpu-model";
-  private static final String CUSTOM = "custom-";
   private static final String ACCESS = "/mapping/cpu";
   private static final String CHANGE = "Mapping.Modify";
   private static final String[] SEES = {"Mapping.Audit", "Mapping.Use", CHANGE};
   private static final Type NAME = Type.matching("[A-Za-z][A-Za-z0-9_-]{1,63}");
-  private static final List<String> TRAITS =
-      List.of(
-          "reported-model",
-          "flags",
-          "hidden",
-          "hv-vendor-id",
-          "phys-bits",
-          "guest-phys-bits",
-          "level");
 
-  private final SectionFile file;
+  private final CustomCpuModels models;
 
   /**
-   * @param file {@link #FILE}
+   * @param file {@link CustomCpuModels#FILE}
    */
   public CpuModelMethods(SectionFile file) {
-    this.file = file;
+    models =
+        new CustomCpuModels(
+            file,
+            (config, type) -> {
+              var unused = new CpuModels(config).resolved(type);
+            });
   }
 
   @Override
@@ -61,7 +46,7 @@ public final class CpuModelMethods implements MethodSet {
             "The CPU types that the cluster defines.",
             Parameters.none(),
             Permission.rows(ACCESS + "/{cputype}", SEES),
-            call -> models(file.read()).stream().map(CpuModelMethods::row).toList()),
+            call -> models.list()),
         new Method(
             Verb.POST,
             ALL,
@@ -75,7 +60,7 @@ public final class CpuModelMethods implements MethodSet {
             "A CPU type that the cluster defines.",
             Parameters.none(),
             Permission.anyOn(ACCESS + "/{cputype}", SEES),
-            this::get),
+            call -> models.get(call.path("cputype"))),
         new Method(
             Verb.PUT,
             ONE,
@@ -109,87 +94,18 @@ public final class CpuModelMethods implements MethodSet {
         .optional("level", Type.integer(0, Integer.MAX_VALUE), "The highest CPUID leaf");
   }
 
-  private static List<Section> models(SectionConfig config) {
-    return config.sections().stream().filter(one -> one.type().equals(KIND)).toList();
-  }
-
-  private static Map<String, Object> row(Section model) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("cputype", model.id());
-    for (String trait : TRAITS) {
-      model
-          .get(trait)
-          .ifPresent(
-              value -> {
-                boolean number =
-                    trait.matches("hidden|guest-phys-bits|level") && value.matches("[0-9]{1,9}");
-                row.put(trait, number ? Integer.valueOf(value) : value);
-              });
-    }
-    return row;
-  }
-
-  /** With the prefix under which guests name it, or without. */
-  private static Section model(SectionConfig config, String name) {
-    return models(config).stream()
-        .filter(one -> one.id().equals(name) || (CUSTOM + one.id()).equals(name))
-        .findFirst()
-        .orElseThrow(
-            () -> ApiException.failed("no such custom CPU model '" + Quoted.of(name) + "'"));
-  }
-
-  private Object get(Call call) throws IOException {
-    Map<String, Object> row = row(model(file.read(), call.path("cputype")));
-    row.put("digest", file.digest());
-    return row;
-  }
-
   private @Nullable Object create(Call call) {
-    Section model =
-        changed(Section.of(KIND, call.string("cputype").replaceFirst("^" + CUSTOM, "")), call);
-    file.edit(
-        Optional.empty(),
-        config -> {
-          if (config.section(model.id()).isPresent()) {
-            throw ApiException.failed("custom CPU model '" + model.id() + "' already exists");
-          }
-          return checked(config.with(model), model.id());
-        });
+    models.create(call.string("cputype"), call.all());
     return null;
   }
 
   private @Nullable Object change(Call call) {
-    file.edit(
-        call.optional("digest"),
-        config -> {
-          Section before = model(config, call.path("cputype"));
-          return checked(config.with(changed(before, call)), before.id());
-        });
+    models.update(call.path("cputype"), call.all(), call.list("delete"), call.optional("digest"));
     return null;
   }
 
-  private static Section changed(Section before, Call call) {
-    Section model = before;
-    for (String trait : TRAITS) {
-      Optional<String> value = call.optional(trait);
-      if (value.isPresent()) {
-        model = value.get().isBlank() ? model.without(trait) : model.with(trait, value.get());
-      }
-    }
-    for (String key : call.list("delete")) {
-      model = model.without(key);
-    }
-    return model;
-  }
-
-  /** Refuses what no guest could start with. */
-  private static SectionConfig checked(SectionConfig config, String name) {
-    var unused = new CpuModels(config).resolved(CUSTOM + name);
-    return config;
-  }
-
   private @Nullable Object delete(Call call) {
-    file.edit(Optional.empty(), config -> config.without(model(config, call.path("cputype")).id()));
+    models.delete(call.path("cputype"));
     return null;
   }
 }

@@ -12,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.host.hardware.HostDevices;
 
 /** {@code /nodes/{node}/hardware}: what a node could lend to its guests. */
 public final class HardwareMethods implements MethodSet {

@@ -2,15 +2,12 @@ package org.quorate.api.hardware;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.acl.RemovedObjects;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Caller;
 import org.quorate.api.Method;
@@ -21,15 +18,9 @@ import org.quorate.api.Permission;
 import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.host.hardware.MappingKind;
+import org.quorate.host.hardware.ResourceMappings;
 import org.quorate.model.NodeName;
-import org.quorate.model.Quoted;
-import org.quorate.model.config.MappingFile;
-import org.quorate.model.config.MappingFile.Entry;
-import org.quorate.model.config.PropertyString;
-import org.quorate.model.tree.FileLock;
-import org.quorate.model.tree.FileReserve;
-import org.quorate.model.tree.TextDigest;
-import org.quorate.model.tree.Tree;
 
 /**
  * {@code /cluster/mapping}: names that stand for a device or directory on each node, so that a
@@ -41,20 +32,15 @@ public final class MappingMethods implements MethodSet {
   private static final Type NOTES = Type.matching("[^\\p{Cntrl}]{0,4096}");
   private static final String CHECKED = "check-node";
 
-  private final Tree tree;
-  private final FileLock lock;
-  private final HostDevices devices;
+  private final RemovedObjects permissions;
+  private final ResourceMappings mappings;
   private final NodeName self;
   private final NodeForwarder others;
 
-  /**
-   * @param devices of this node
-   */
   public MappingMethods(
-      Tree tree, FileLock lock, HostDevices devices, NodeName self, NodeForwarder others) {
-    this.tree = tree;
-    this.lock = lock;
-    this.devices = devices;
+      RemovedObjects permissions, ResourceMappings mappings, NodeName self, NodeForwarder others) {
+    this.permissions = permissions;
+    this.mappings = mappings;
     this.self = self;
     this.others = others;
   }
@@ -100,7 +86,7 @@ public final class MappingMethods implements MethodSet {
             "What a name stands for on each node.",
             Parameters.none(),
             Permission.anyOn(access + "/{id}", SEES),
-            call -> get(kind, call.path("id"))),
+            call -> mappings.get(kind, call.path("id"))),
         new Method(
             Verb.PUT,
             one,
@@ -129,36 +115,6 @@ public final class MappingMethods implements MethodSet {
         : all;
   }
 
-  private static String path(MappingKind kind) {
-    return "mapping/" + kind.word() + ".cfg";
-  }
-
-  private String text(MappingKind kind) throws IOException {
-    return tree.read(path(kind)).orElse("");
-  }
-
-  private List<Map<String, Object>> list(MappingKind kind, Call call) throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    Optional<NodeName> checked = call.optional(CHECKED).map(NodeName::new);
-    Map<String, Object> lacks = new LinkedHashMap<>();
-    if (checked.isPresent() && !checked.get().equals(self)) {
-      lacks.putAll(askedFor(kind, checked.get()));
-    }
-    for (Map.Entry<String, Entry> one : MappingFile.parse(text(kind)).entries().entrySet()) {
-
-      Map<String, Object> row = row(one.getKey(), one.getValue());
-      if (checked.isPresent()) {
-        Object found =
-            checked.get().equals(self)
-                ? faults(kind, one.getValue())
-                : lacks.getOrDefault(one.getKey(), List.of());
-        row.put(kind.faults(), found);
-      }
-      rows.add(row);
-    }
-    return rows;
-  }
-
   /** What another node says of its devices, by name. */
   private Map<String, Object> askedFor(MappingKind kind, NodeName node) {
     Map<String, Object> lacks = new LinkedHashMap<>();
@@ -180,108 +136,34 @@ public final class MappingMethods implements MethodSet {
     return lacks;
   }
 
-  private List<Map<String, Object>> faults(MappingKind kind, Entry entry) throws IOException {
-    List<PropertyString> here = entry.on(self);
-    if (here.isEmpty()) {
-      return List.of(
-          Map.of("severity", "warning", "message", "it has nothing for node '" + self + "'"));
+  private List<Map<String, Object>> list(MappingKind kind, Call call) throws IOException {
+    Optional<NodeName> checked = call.optional(CHECKED).map(NodeName::new);
+    if (checked.isEmpty()) {
+      return mappings.list(kind);
     }
-    List<Map<String, Object>> faults = new ArrayList<>();
-    for (PropertyString map : here) {
-      for (String fault : kind.faults(map, devices)) {
-        faults.add(Map.of("severity", "error", "message", fault));
-      }
+    if (checked.get().equals(self)) {
+      return mappings.check(kind, self);
     }
-    return faults;
-  }
-
-  private static Map<String, Object> row(String id, Entry entry) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", id);
-    entry.properties().forEach((key, value) -> row.put(key, MappingKind.json(key, value)));
-    row.putIfAbsent("description", "");
-    row.put("map", entry.maps());
-    return row;
-  }
-
-  private static Entry known(MappingKind kind, MappingFile file, String id) {
-    return file.find(id)
-        .orElseThrow(
-            () ->
-                ApiException.failed("no such " + kind.word() + " mapping '" + Quoted.of(id) + "'"));
-  }
-
-  private Object get(MappingKind kind, String id) throws IOException {
-    String text = text(kind);
-    Map<String, Object> row = row(id, known(kind, MappingFile.parse(text), id));
-    row.put("digest", TextDigest.of(text));
-    return row;
-  }
-
-  private void edit(MappingKind kind, Optional<String> seen, UnaryOperator<MappingFile> change) {
-    lock.edit(
-        path(kind),
-        () -> {
-          String before = text(kind);
-          TextDigest.require(seen, before);
-          tree.directories("mapping");
-          FileReserve.write(
-              tree, path(kind), before, change.apply(MappingFile.parse(before)).text());
-        });
+    Map<String, Object> lacks = askedFor(kind, checked.get());
+    List<Map<String, Object>> rows = mappings.list(kind);
+    rows.forEach(row -> row.put(kind.faults(), lacks.getOrDefault(row.get("id"), List.of())));
+    return rows;
   }
 
   private @Nullable Object create(MappingKind kind, Call call) {
-    String id = call.string("id");
-    Entry entry = changed(kind, new Entry(List.of(), Map.of()), call);
-    edit(
-        kind,
-        Optional.empty(),
-        file -> {
-          if (file.find(id).isPresent()) {
-            throw ApiException.failed(kind.word() + " mapping '" + id + "' already exists");
-          }
-          return file.with(id, entry);
-        });
+    mappings.create(kind, call.string("id"), call.all());
     return null;
   }
 
   private @Nullable Object change(MappingKind kind, Call call) {
-    String id = call.path("id");
-    edit(
-        kind,
-        call.optional("digest"),
-        file -> file.with(id, changed(kind, known(kind, file, id), call)));
+    mappings.update(
+        kind, call.path("id"), call.all(), call.list("delete"), call.optional("digest"));
     return null;
   }
 
-  private static Entry changed(MappingKind kind, Entry before, Call call) {
-    Map<String, String> properties = new LinkedHashMap<>(before.properties());
-    for (String key : List.of("description", "mdev", "live-migration-capable")) {
-      call.optional(key).ifPresent(value -> properties.put(key, value));
-    }
-    properties.values().removeIf(String::isBlank);
-    call.list("delete").forEach(properties::remove);
-    Optional<String> given = call.optional("map");
-    List<String> maps =
-        given.isPresent()
-            ? Arrays.stream(given.get().split("\0", -1)).filter(map -> !map.isBlank()).toList()
-            : before.maps();
-    if (maps.isEmpty()) {
-      throw ApiException.parameter("map", "name at least one node: " + kind.form());
-    }
-    maps.forEach(kind::require);
-    return new Entry(maps, properties);
-  }
-
   private @Nullable Object delete(MappingKind kind, String id) {
-    edit(
-        kind,
-        Optional.empty(),
-        file -> {
-          var unused = known(kind, file, id);
-          return file.without(id);
-        });
-    new RemovedObjects(tree, lock).revoke("/mapping/" + kind.word() + "/" + id);
+    mappings.delete(kind, id);
+    permissions.revoke("/mapping/" + kind.word() + "/" + id);
     return null;
   }
 }

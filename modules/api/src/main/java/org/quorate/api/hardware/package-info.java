@@ -1,3 +1,3 @@
-/** The nodes' devices, and the names under which guests ask for them on any node. */
+/** The API methods for host devices, resource mappings and custom CPU models. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.hardware;

@@ -12,13 +12,14 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
+import org.quorate.host.status.HostStatus;
 
 /** What a node tells about its host. */
 public final class HostMethods implements MethodSet {
-  private final Host host;
+  private final HostStatus host;
   private final InstantSource clock;
 
-  public HostMethods(Host host, InstantSource clock) {
+  public HostMethods(HostStatus host, InstantSource clock) {
     this.host = host;
     this.clock = clock;
   }
@@ -39,7 +40,7 @@ public final class HostMethods implements MethodSet {
             "The version of a node.",
             Permission.anyUser(),
             call -> ProductVersion.row()),
-        ofNode("status", "A node's load, memory and versions.", audit, call -> host.status()),
+        ofNode("status", "A node's load, memory and versions.", audit, call -> status()),
         ofNode("time", "A node's clock.", audit, call -> time()),
         ofNode(
             "lxc",
@@ -62,5 +63,12 @@ public final class HostMethods implements MethodSet {
     out.put("localtime", now.toEpochSecond() + now.getOffset().getTotalSeconds());
     out.put("timezone", now.getZone().getId());
     return out;
+  }
+
+  private Map<String, Object> status() {
+    Map<String, Object> status = host.status();
+    status.put(
+        "pveversion", "pve-manager/" + ProductVersion.VERSION + "/" + ProductVersion.REPOSITORY);
+    return status;
   }
 }

@@ -1,7 +1,6 @@
 package org.quorate.api.host;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -11,6 +10,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.host.system.SystemLog;
 
 /** {@code /nodes/{node}/syslog} and {@code journal}: what journalctl(1) tells. */
 public final class LogMethods implements MethodSet {
@@ -24,10 +24,10 @@ public final class LogMethods implements MethodSet {
   private static final Type SECONDS = Type.integer(0, 0xFFFF_FFFFL);
   private static final Type CURSOR = Type.matching("[A-Za-z0-9=;]{1,400}");
 
-  private final HostCommands host;
+  private final SystemLog log;
 
-  public LogMethods(HostCommands host) {
-    this.host = host;
+  public LogMethods(SystemLog log) {
+    this.log = log;
   }
 
   @Override
@@ -69,30 +69,18 @@ public final class LogMethods implements MethodSet {
   }
 
   private Object syslog(Call call) throws IOException, InterruptedException {
-    List<String> more = new ArrayList<>();
-    call.optional("service").ifPresent(unit -> more.add("--unit=" + unit));
-    call.optional("since").ifPresent(time -> more.add("--since=" + time));
-    call.optional("until").ifPresent(time -> more.add("--until=" + time));
-    List<String> lines = lines(LINES_MAX, more);
+    List<String> lines =
+        log.ofUnit(
+            call.optional("service"), call.optional("since"), call.optional("until"), LINES_MAX);
     return Page.ofLines(lines, call.integer("start", 0), call.integer("limit", LINES));
   }
 
   private Object journal(Call call) throws IOException, InterruptedException {
-    List<String> more = new ArrayList<>();
-    call.optional("since").ifPresent(time -> more.add("--since=@" + time));
-    call.optional("until").ifPresent(time -> more.add("--until=@" + time));
-    call.optional("startcursor").ifPresent(cursor -> more.add("--after-cursor=" + cursor));
-    call.optional("endcursor")
-        .ifPresent(cursor -> more.addAll(List.of("--cursor=" + cursor, "--reverse")));
-    return lines(call.integer("lastentries", LINES), more);
-  }
-
-  private List<String> lines(int limit, List<String> more)
-      throws IOException, InterruptedException {
-    List<String> argv =
-        new ArrayList<>(
-            List.of("journalctl", "--no-pager", "--quiet", "--output=short", "--lines=" + limit));
-    argv.addAll(more);
-    return host.run(argv).lines().toList();
+    return log.between(
+        call.optional("since"),
+        call.optional("until"),
+        call.optional("startcursor"),
+        call.optional("endcursor"),
+        call.integer("lastentries", LINES));
   }
 }

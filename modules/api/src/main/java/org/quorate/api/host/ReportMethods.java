@@ -1,7 +1,5 @@
 package org.quorate.api.host;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -14,15 +12,10 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.api.disclosure.InterfacesView;
-import org.quorate.model.config.FileText;
-import org.quorate.model.io.ReadLimit;
+import org.quorate.host.system.Diagnostics;
 
 /** {@code /nodes/{node}/report}: what whoever is asked for help wants to know of a node. */
 public final class ReportMethods implements MethodSet {
-  /** A host that hangs should still be able to tell so. */
-  private static final List<String> LIMITED = List.of("timeout", "10");
-
-  private static final int FILE_MAX = 64 * 1024;
 
   private static final String OMITTED = "(omitted: you lack the privilege to read this)";
 
@@ -66,15 +59,10 @@ public final class ReportMethods implements MethodSet {
           Command.of(
               LOG_READERS, "journalctl", "--boot", "--priority=err", "--lines=100", "--no-pager"));
 
-  private final Path root;
-  private final HostCommands host;
+  private final Diagnostics diagnostics;
 
-  /**
-   * @param root the host's {@code /}
-   */
-  public ReportMethods(Path root, HostCommands host) {
-    this.root = root;
-    this.host = host;
+  public ReportMethods(Diagnostics diagnostics) {
+    this.diagnostics = diagnostics;
   }
 
   @Override
@@ -105,35 +93,16 @@ public final class ReportMethods implements MethodSet {
       section(
           text,
           String.join(" ", command.argv()),
-          command.readers().test(call) ? run(command.argv()) : OMITTED);
+          command.readers().test(call) ? diagnostics.run(command.argv()) : OMITTED);
     }
     return text.toString();
   }
 
   private void file(StringBuilder text, String file, Optional<UnaryOperator<String>> view) {
-    section(text, "cat " + file, view.map(shown -> read(file, shown)).orElse(OMITTED));
+    section(text, "cat " + file, view.map(shown -> diagnostics.read(file, shown)).orElse(OMITTED));
   }
 
   private static void section(StringBuilder text, String title, String content) {
     text.append("\n# ").append(title).append("\n\n").append(content.stripTrailing()).append('\n');
-  }
-
-  private String read(String file, UnaryOperator<String> view) {
-    try {
-      String text =
-          view.apply(
-              FileText.of(ReadLimit.DEFAULT.readBytes(root.resolve(file.substring(1)))).text());
-      return text.substring(0, Math.min(text.length(), FILE_MAX));
-    } catch (IOException unreadable) {
-      return "(" + unreadable + ")";
-    }
-  }
-
-  private String run(List<String> command) throws InterruptedException {
-    try {
-      return host.run(java.util.stream.Stream.concat(LIMITED.stream(), command.stream()).toList());
-    } catch (IOException failed) {
-      return "(" + failed.getMessage() + ")";
-    }
   }
 }

@@ -1,16 +1,9 @@
 package org.quorate.api.host;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -18,26 +11,18 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.model.config.FileText;
-import org.quorate.model.io.ReadLimit;
-import org.quorate.model.tree.TextDigest;
+import org.quorate.host.system.SystemSettings;
 
 /** A node's name servers, hosts file, time zone, and its reboot. */
 public final class SystemMethods implements MethodSet {
   private static final String NODE = "/nodes/{node}";
-  private static final int SERVERS = 3;
   private static final Type ADDRESS = Type.matching("[0-9.]{7,15}|[0-9A-Fa-f:.]{2,45}");
   private static final Type DOMAINS = Type.matching("[A-Za-z0-9.-]+( +[A-Za-z0-9.-]+){0,5}");
 
-  private final Path root;
-  private final HostCommands host;
+  private final SystemSettings settings;
 
-  /**
-   * @param root the host's {@code /}
-   */
-  public SystemMethods(Path root, HostCommands host) {
-    this.root = root;
-    this.host = host;
+  public SystemMethods(SystemSettings settings) {
+    this.settings = settings;
   }
 
   @Override
@@ -51,7 +36,7 @@ public final class SystemMethods implements MethodSet {
             "A node's name servers.",
             Parameters.none(),
             audit,
-            c -> dns()),
+            call -> settings.dns()),
         new Method(
             Verb.PUT,
             NODE + "/dns",
@@ -70,7 +55,7 @@ public final class SystemMethods implements MethodSet {
             "A node's /etc/hosts.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            c -> hosts()),
+            call -> settings.hosts()),
         new Method(
             Verb.POST,
             NODE + "/hosts",
@@ -104,86 +89,25 @@ public final class SystemMethods implements MethodSet {
             this::power));
   }
 
-  private Path file(String name) {
-    return root.resolve("etc").resolve(name);
-  }
-
-  private String text(String name) throws IOException {
-    try {
-      return FileText.of(ReadLimit.DEFAULT.readBytes(file(name))).text();
-    } catch (NoSuchFileException none) {
-      return "";
-    }
-  }
-
-  private Object dns() throws IOException {
-    Map<String, Object> out = new LinkedHashMap<>();
-    int servers = 0;
-    for (String line : text("resolv.conf").lines().toList()) {
-      String[] words = line.strip().split("\\s+", 2);
-      if (words.length < 2) {
-        continue;
-      }
-      if (words[0].equals("nameserver") && servers < SERVERS) {
-        out.put("dns" + ++servers, words[1]);
-      } else if (words[0].equals("search") || words[0].equals("domain")) {
-        out.put("search", words[1]);
-      }
-    }
-    return out;
-  }
-
-  /** What else stands in the file, options for example, stays. */
   private @Nullable Object changeDns(Call call) throws IOException {
-    List<String> lines = new ArrayList<>();
-    lines.add("search " + call.string("search"));
-    for (int i = 1; i <= SERVERS; i++) {
-      call.optional("dns" + i).ifPresent(server -> lines.add("nameserver " + server));
-    }
-    if (lines.size() == 1) {
-      throw ApiException.parameter("dns1", "a host needs a name server");
-    }
-    text("resolv.conf")
-        .lines()
-        .filter(line -> !line.strip().matches("(nameserver|search|domain)\\s.*"))
-        .forEach(lines::add);
-    replace("resolv.conf", String.join("\n", lines) + "\n");
+    settings.setDns(
+        call.string("search"),
+        Stream.of("dns1", "dns2", "dns3").flatMap(name -> call.optional(name).stream()).toList());
     return null;
-  }
-
-  private Object hosts() throws IOException {
-    String text = text("hosts");
-    return Map.of("data", text, "digest", TextDigest.of(text));
   }
 
   private @Nullable Object changeHosts(Call call) throws IOException {
-    Optional<String> seen = call.optional("digest");
-    if (seen.isPresent()) {
-      TextDigest.require(seen, text("hosts"));
-    }
-    String data = call.string("data").replace("\r\n", "\n");
-    replace("hosts", data.endsWith("\n") ? data : data + "\n");
+    settings.setHosts(call.string("data"), call.optional("digest"));
     return null;
-  }
-
-  /** In place: containers and resolvconf hold these files by links and mounts. */
-  private void replace(String name, String text) throws IOException {
-    Files.writeString(file(name), text);
   }
 
   private @Nullable Object changeTimeZone(Call call) throws IOException, InterruptedException {
-    String zone = call.string("timezone");
-    if (!Files.isRegularFile(root.resolve("usr/share/zoneinfo").resolve(zone))) {
-      throw ApiException.parameter("timezone", "there is no time zone '" + zone + "'");
-    }
-    var unused = host.run(List.of("timedatectl", "set-timezone", zone));
+    settings.setTimeZone(call.string("timezone"));
     return null;
   }
 
-  /** systemd stops the guests with the unit quorate-guests, and HA does what its policy says. */
   private @Nullable Object power(Call call) throws IOException, InterruptedException {
-    String how = call.string("command").equals("reboot") ? "reboot" : "poweroff";
-    var unused = host.run(List.of("systemctl", "--no-block", how));
+    settings.shutDown(call.string("command").equals("reboot"));
     return null;
   }
 }

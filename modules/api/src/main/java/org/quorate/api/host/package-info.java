@@ -1,3 +1,3 @@
-/** This host: its load, memory, clock and version. */
+/** The API methods for a node's status, settings, services, logs and shell. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.host;

@@ -3,7 +3,7 @@ package org.quorate.api.cluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.api.services.Services;
+import org.quorate.host.system.Services;
 import org.quorate.model.Progress;
 
 /** A host's units and a task's log, remembered. Its power can be cut at any of them. */

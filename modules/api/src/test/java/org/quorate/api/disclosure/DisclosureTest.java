@@ -31,7 +31,6 @@ import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.ceph.CephMethods;
 import org.quorate.api.history.HistoryMethods;
 import org.quorate.api.host.ReportMethods;
-import org.quorate.api.host.network.NetworkFiles;
 import org.quorate.api.host.network.NetworkMethods;
 import org.quorate.api.metrics.MetricMethods;
 import org.quorate.api.options.OptionMethods;
@@ -47,6 +46,9 @@ import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.host.network.NetworkFiles;
+import org.quorate.host.network.NetworkStatus;
+import org.quorate.host.system.Diagnostics;
 import org.quorate.metrics.push.MetricServers;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
@@ -179,8 +181,9 @@ class DisclosureTest {
     return new MethodTable(
         List.of(
             new HistoryMethods(history.client, NODE, pve),
-            new ReportMethods(root, argv -> "output of " + argv.get(2)),
-            new NetworkMethods(root, new NetworkFiles(root)),
+            new ReportMethods(new Diagnostics(root, argv -> "output of " + argv.get(2))),
+            new NetworkMethods(
+                new NetworkStatus(root, new NetworkFiles(root)), new NetworkFiles(root)),
             new OptionMethods(tree, (file, edit) -> edit.call()),
             new ConfigNotices(new HaFiles(tree)),
             new StorageMethods(

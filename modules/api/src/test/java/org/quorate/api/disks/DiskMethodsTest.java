@@ -17,13 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
-import org.quorate.api.host.HostCommands;
 import org.quorate.api.storage.StorageMethods;
+import org.quorate.host.command.HostCommands;
+import org.quorate.host.disks.DiskManagement;
+import org.quorate.host.disks.ZfsLayout;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.config.StorageFile;
 
-/** Disks of a host whose programs answer what is written here; see {@link LoopDisksTest}. */
+/** Disks of a host whose programs answer what is written here; see {@code LoopDisksTest}. */
 class DiskMethodsTest {
   private static final String LSBLK =
       """
@@ -90,7 +92,9 @@ class DiskMethodsTest {
     StorageFile file =
         StorageMethods.storageFile(
             new Tree(root.resolve("pve"), Tree.LIMIT), (name, edit) -> edit.call());
-    table = new MethodTable(List.of(new DiskMethods(host, file, new NodeName("node1"), root)));
+    table =
+        new MethodTable(
+            List.of(new DiskMethods(DiskManagement.of(host, file, new NodeName("node1"), root))));
   }
 
   private @Nullable Object call(Verb verb, String path, String... pairs) {

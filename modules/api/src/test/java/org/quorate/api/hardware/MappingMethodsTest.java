@@ -11,9 +11,13 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.access.acl.RemovedObjects;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
 import org.quorate.guest.config.CpuModels;
+import org.quorate.host.hardware.CustomCpuModels;
+import org.quorate.host.hardware.HostDevices;
+import org.quorate.host.hardware.ResourceMappings;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
@@ -50,11 +54,10 @@ class MappingMethodsTest {
             List.of(
                 new HardwareMethods(devices),
                 new CpuModelMethods(
-                    new SectionFile(tree, (file, edit) -> edit.call(), CpuModelMethods.FILE)),
+                    new SectionFile(tree, (file, edit) -> edit.call(), CustomCpuModels.FILE)),
                 new MappingMethods(
-                    tree,
-                    (file, edit) -> edit.call(),
-                    devices,
+                    new RemovedObjects(tree, (file, edit) -> edit.call()),
+                    new ResourceMappings(tree, (file, edit) -> edit.call(), devices),
                     new NodeName("node1"),
                     (node, request) ->
                         List.of(Map.of("id", "gpu", "checks", List.of("it has none"))))));
@@ -156,11 +159,11 @@ class MappingMethodsTest {
   void aCpuTypeIsDefinedForGuests() throws IOException {
     String all = "/cluster/qemu/custom-cpu-models";
     call(Verb.POST, all, Map.of("cputype", "web", "flags", "+aes;-pcid", "hidden", "1"));
-    assertThat(CpuModels.parse(file(CpuModelMethods.FILE)).resolved("custom-web"))
+    assertThat(CpuModels.parse(file(CustomCpuModels.FILE)).resolved("custom-web"))
         .contains("kvm64", "hidden=1", "+aes;-pcid");
     assertThat(call(Verb.GET, all, Map.of())).asString().contains("cputype=web", "hidden=1");
     call(Verb.PUT, all + "/custom-web", Map.of("reported-model", "EPYC", "delete", "hidden"));
-    assertThat(CpuModels.parse(file(CpuModelMethods.FILE)).resolved("custom-web"))
+    assertThat(CpuModels.parse(file(CustomCpuModels.FILE)).resolved("custom-web"))
         .contains("EPYC")
         .doesNotContain("hidden");
     call(Verb.DELETE, all + "/web", Map.of());

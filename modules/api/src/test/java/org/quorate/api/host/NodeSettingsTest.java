@@ -18,8 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
-import org.quorate.api.host.network.NetworkFiles;
 import org.quorate.api.host.network.NetworkMethods;
+import org.quorate.host.command.HostCommands;
+import org.quorate.host.network.NetworkFiles;
+import org.quorate.host.network.NetworkStatus;
+import org.quorate.host.status.HostStatus;
+import org.quorate.host.system.ServiceUnits;
+import org.quorate.host.system.SystemLog;
+import org.quorate.host.system.SystemSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.operations.tasks.Tasks;
@@ -46,11 +52,12 @@ class NodeSettingsTest {
     table =
         new MethodTable(
             List.of(
-                new HostMethods(new Host(root.resolve("proc"), root), InstantSource.system()),
-                new ServiceMethods(host),
-                new LogMethods(host),
-                new NetworkMethods(root, new NetworkFiles(root)),
-                new SystemMethods(root, host)));
+                new HostMethods(new HostStatus(root.resolve("proc"), root), InstantSource.system()),
+                new ServiceMethods(new ServiceUnits(host)),
+                new LogMethods(new SystemLog(host)),
+                new NetworkMethods(
+                    new NetworkStatus(root, new NetworkFiles(root)), new NetworkFiles(root)),
+                new SystemMethods(new SystemSettings(root, host))));
   }
 
   private @Nullable Object call(Verb verb, String path, String... pairs) {

@@ -20,6 +20,9 @@ import org.quorate.api.bulk.BatchMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.options.WakeMethods;
 import org.quorate.api.qemu.CapabilityMethods;
+import org.quorate.host.command.HostCommands;
+import org.quorate.host.network.WakeOnLan;
+import org.quorate.host.system.Diagnostics;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 
@@ -38,9 +41,9 @@ class NodeToolsTest {
     MethodTable made =
         new MethodTable(
             List.of(
-                new ReportMethods(root, host),
+                new ReportMethods(new Diagnostics(root, host)),
                 new CapabilityMethods(host, tree),
-                new WakeMethods(tree, port),
+                new WakeMethods(tree, new WakeOnLan(port)),
                 new BatchMethods(() -> java.util.Objects.requireNonNull(table)),
                 new OptionMethods(tree, (file, edit) -> edit.call())));
     table = made;

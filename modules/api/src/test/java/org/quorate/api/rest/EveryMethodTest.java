@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.access.acl.RemovedObjects;
 import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.api.AnyCalls;
@@ -34,19 +35,14 @@ import org.quorate.api.console.TicketMethods;
 import org.quorate.api.disks.DiskMethods;
 import org.quorate.api.hardware.CpuModelMethods;
 import org.quorate.api.hardware.HardwareMethods;
-import org.quorate.api.hardware.HostDevices;
 import org.quorate.api.hardware.MappingMethods;
-import org.quorate.api.host.Host;
-import org.quorate.api.host.HostCommands;
 import org.quorate.api.host.HostMethods;
 import org.quorate.api.host.LogMethods;
 import org.quorate.api.host.ReportMethods;
 import org.quorate.api.host.ServiceMethods;
 import org.quorate.api.host.SystemMethods;
-import org.quorate.api.host.network.NetworkChanges;
-import org.quorate.api.host.network.NetworkFiles;
+import org.quorate.api.host.network.NetworkChangeMethods;
 import org.quorate.api.host.network.NetworkMethods;
-import org.quorate.api.host.network.Reload;
 import org.quorate.api.metrics.MetricMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.overview.ClusterMethods;
@@ -64,11 +60,26 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.host.command.HostCommands;
+import org.quorate.host.disks.DiskManagement;
+import org.quorate.host.hardware.CustomCpuModels;
+import org.quorate.host.hardware.HostDevices;
+import org.quorate.host.hardware.ResourceMappings;
+import org.quorate.host.network.NetworkEditor;
+import org.quorate.host.network.NetworkFiles;
+import org.quorate.host.network.NetworkReload;
+import org.quorate.host.network.NetworkStatus;
+import org.quorate.host.status.HostStatus;
+import org.quorate.host.system.Diagnostics;
+import org.quorate.host.system.ServiceUnits;
+import org.quorate.host.system.SystemLog;
+import org.quorate.host.system.SystemSettings;
 import org.quorate.metrics.push.MetricServers;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.journal.Journal;
 import org.quorate.testing.Seeds;
 
 /** Whatever a caller sends, he gets an answer or a reason, and a refusal changes nothing. */
@@ -108,24 +119,27 @@ class EveryMethodTest {
     HostDevices devices = new HostDevices(host.resolve("sys"), host.resolve("pci.ids"));
     HostCommands commands = argv -> "LoadState=loaded\n";
     NetworkFiles network = new NetworkFiles(host);
-    Reload reload = new Reload(host, network, commands, Set::of, Duration.ZERO, log -> {});
+    NetworkReload reload =
+        new NetworkReload(
+            host, network, commands, Set::of, Duration.ZERO, log -> {}, Journal.in(host));
     try (TestNode node =
         new TestNode(
             "node1",
             etcPve,
             directory.resolve("log"),
-            new HostMethods(new Host(host.resolve("proc"), host), InstantSource.system()),
-            new ServiceMethods(commands),
-            new LogMethods(commands),
+            new HostMethods(new HostStatus(host.resolve("proc"), host), InstantSource.system()),
+            new ServiceMethods(new ServiceUnits(commands)),
+            new LogMethods(new SystemLog(commands)),
             new DiskMethods(
-                commands,
-                StorageMethods.storageFile(tree, (file, edit) -> edit.call()),
-                new NodeName("node1"),
-                host),
-            new NetworkMethods(host, network),
-            new SystemMethods(host, commands),
-            new NetworkChanges(network, reload),
-            new ReportMethods(host, commands),
+                DiskManagement.of(
+                    commands,
+                    StorageMethods.storageFile(tree, (file, edit) -> edit.call()),
+                    new NodeName("node1"),
+                    host)),
+            new NetworkMethods(new NetworkStatus(host, network), network),
+            new SystemMethods(new SystemSettings(host, commands)),
+            new NetworkChangeMethods(new NetworkEditor(network), reload),
+            new ReportMethods(new Diagnostics(host, commands)),
             new CapabilityMethods(commands, tree),
             new BackupJobMethods(
                 new SectionFile(tree, (file, edit) -> edit.call(), "jobs.cfg"),
@@ -137,11 +151,10 @@ class EveryMethodTest {
                 List::of, new NodeCertificates(new ClusterKeys(etcPve), new NodeName("node1"))),
             new HardwareMethods(devices),
             new CpuModelMethods(
-                new SectionFile(tree, (file, edit) -> edit.call(), CpuModelMethods.FILE)),
+                new SectionFile(tree, (file, edit) -> edit.call(), CustomCpuModels.FILE)),
             new MappingMethods(
-                tree,
-                (file, edit) -> edit.call(),
-                devices,
+                new RemovedObjects(tree, (file, edit) -> edit.call()),
+                new ResourceMappings(tree, (file, edit) -> edit.call(), devices),
                 new NodeName("node1"),
                 (other, request) -> List.of()),
             new PoolMethods(

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.access.acl.RemovedObjects;
 import org.quorate.access.pool.PoolEditor;
 import org.quorate.access.store.AccessStore;
 import org.quorate.api.Method;
@@ -25,11 +26,12 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import org.quorate.api.hardware.HostDevices;
 import org.quorate.api.hardware.MappingMethods;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.replication.ReplicationMethods;
 import org.quorate.guest.replication.job.ReplicationConfig;
+import org.quorate.host.hardware.HostDevices;
+import org.quorate.host.hardware.ResourceMappings;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
@@ -78,7 +80,10 @@ class SharedFilesTest {
             inTask,
             new PoolMethods(users, new PoolEditor(users), call -> List.of()),
             new MappingMethods(
-                tree, lock, HostDevices.HERE, new NodeName("one"), (peer, request) -> null),
+                new RemovedObjects(tree, lock),
+                new ResourceMappings(tree, lock, HostDevices.HERE),
+                new NodeName("one"),
+                (peer, request) -> null),
             new ReplicationMethods(
                 new ReplicationConfig(
                     new SectionFile(tree, lock, "replication.cfg"), new OnNodeOne())));

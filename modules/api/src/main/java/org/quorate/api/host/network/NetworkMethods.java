@@ -1,16 +1,8 @@
 package org.quorate.api.host.network;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -20,9 +12,8 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.InterfacesView;
-import org.quorate.model.Quoted;
-import org.quorate.model.config.FileText;
-import org.quorate.model.io.ReadLimit;
+import org.quorate.host.network.NetworkFiles;
+import org.quorate.host.network.NetworkStatus;
 
 /**
  * {@code /nodes/{node}/network}: what interfaces(5) and the kernel know, and the counters of
@@ -30,17 +21,13 @@ import org.quorate.model.io.ReadLimit;
  */
 public final class NetworkMethods implements MethodSet {
   private static final String ALL = "/nodes/{node}/network";
-  private static final int FILES_MAX = 200;
 
-  private final Path root;
-  private final NetworkFiles changes;
+  private final NetworkStatus status;
+  private final NetworkFiles files;
 
-  /**
-   * @param root the host's {@code /}
-   */
-  public NetworkMethods(Path root, NetworkFiles changes) {
-    this.root = root;
-    this.changes = changes;
+  public NetworkMethods(NetworkStatus status, NetworkFiles files) {
+    this.status = status;
+    this.files = files;
   }
 
   @Override
@@ -76,13 +63,13 @@ public final class NetworkMethods implements MethodSet {
             "A network interface.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
-            this::one),
+            call -> status.get(call.path("iface"))),
         get(
             "/nodes/{node}/netstat",
             "What guests' network cards have carried, in bytes.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
-            call -> counters()));
+            call -> status.guestCounters()));
   }
 
   private static Method get(
@@ -95,124 +82,11 @@ public final class NetworkMethods implements MethodSet {
   }
 
   private Object list(Call call) throws IOException {
-    String type = call.optional("type").orElse("include_sdn");
-    List<Map<String, Object>> rows =
-        all().values().stream()
-            .filter(
-                one ->
-                    type.equals("include_sdn")
-                        || type.equals(one.get("type"))
-                        || type.startsWith("any_") && "bridge".equals(one.get("type")))
-            .toList();
+    List<Map<String, Object>> rows = status.list(call.optional("type").orElse("include_sdn"));
     String waiting =
         call.may("/nodes/" + call.node(), "Sys.Audit", "Sys.Modify")
-            ? changes.changes(text -> InterfacesView.text(call, text))
+            ? files.changes(text -> InterfacesView.text(call, text))
             : "";
     return waiting.isEmpty() ? rows : new Page(rows, Map.of("changes", waiting));
-  }
-
-  private Object one(Call call) throws IOException {
-    String name = call.path("iface");
-    Map<String, Object> one = all().get(name);
-    if (one == null) {
-      throw ApiException.failed("interface '" + Quoted.of(name) + "' does not exist");
-    }
-    return one;
-  }
-
-  private Map<String, Map<String, Object>> all() throws IOException {
-    Map<String, Map<String, Object>> all = NetworkInterfaces.read(files());
-    Path devices = root.resolve("sys/class/net");
-    for (String name : names(devices)) {
-      // Those of guests and containers come and go with them.
-      if (!name.matches("(tap|veth|fwbr|fwpr|fwln).*|bonding_masters")) {
-        all.computeIfAbsent(name, n -> new LinkedHashMap<>(Map.of("method", "manual")))
-            .put("exists", 1);
-      }
-    }
-    all.remove("lo");
-    Map<String, Map<String, Object>> out = new TreeMap<>();
-    all.forEach(
-        (name, one) -> {
-          Map<String, Object> row = new LinkedHashMap<>();
-          row.put("iface", name);
-          row.put("type", type(name, one, devices.resolve(name)));
-          row.putAll(one);
-          if (text(devices.resolve(name).resolve("operstate")).matches("up|unknown")) {
-            row.put("active", 1);
-          }
-          out.put(name, row);
-        });
-    return out;
-  }
-
-  private static String type(String name, Map<String, Object> one, Path device) {
-    if (one.containsKey("bridge_ports") || Files.exists(device.resolve("bridge"))) {
-      return "bridge";
-    }
-    if (one.containsKey("slaves") || Files.exists(device.resolve("bonding"))) {
-      return "bond";
-    }
-    if (one.containsKey("vlan-raw-device") || name.matches(".+\\.[0-9]{1,4}|vlan[0-9]+")) {
-      return "vlan";
-    }
-    if (name.contains(":")) {
-      return "alias";
-    }
-    boolean card = Files.exists(device.resolve("device")) || name.matches("(eth|en|wl).*");
-    return card ? "eth" : "unknown";
-  }
-
-  /** The file, and those that it takes in by {@code source} (ifupdown's own default). */
-  private String files() throws IOException {
-    StringBuilder text = new StringBuilder(changes.text());
-    Path more = root.resolve("etc/network/interfaces.d");
-    for (String name : names(more)) {
-      if (name.matches("[A-Za-z0-9_.-]+")) {
-        text.append('\n').append(text(more.resolve(name)));
-      }
-    }
-    return text.toString();
-  }
-
-  private static List<String> names(Path directory) throws IOException {
-    List<String> names = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-      for (Path entry : entries) {
-        if (names.size() < FILES_MAX) {
-          names.add(String.valueOf(entry.getFileName()));
-        }
-      }
-    } catch (NoSuchFileException none) {
-      return List.of();
-    }
-    names.sort(String::compareTo);
-    return names;
-  }
-
-  private static String text(Path file) {
-    try {
-      return FileText.of(ReadLimit.DEFAULT.readBytes(file)).text().strip();
-    } catch (IOException unreadable) {
-      return "";
-    }
-  }
-
-  /** A guest's card is the host's {@code tap100i0}, which receives what the guest sends. */
-  private Object counters() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    Path devices = root.resolve("sys/class/net");
-    for (String name : names(devices)) {
-      if (name.matches("tap[0-9]{3,9}i[0-9]+")) {
-        Path counters = devices.resolve(name).resolve("statistics");
-        Map<String, Object> row = new LinkedHashMap<>();
-        row.put("vmid", name.substring(3, name.indexOf('i')));
-        row.put("dev", "net" + name.substring(name.indexOf('i') + 1));
-        row.put("in", text(counters.resolve("tx_bytes")));
-        row.put("out", text(counters.resolve("rx_bytes")));
-        rows.add(row);
-      }
-    }
-    return rows;
   }
 }

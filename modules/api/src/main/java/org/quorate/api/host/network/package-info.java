@@ -1,3 +1,3 @@
-/** Changes of a node's network: prepared in a file of their own, then applied at once. */
+/** The API methods for a node's network configuration. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.host.network;

@@ -26,17 +26,21 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.TasksAtOnce;
-import org.quorate.api.host.HostPrograms;
+import org.quorate.api.disclosure.InterfacesView;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.vm.Guests;
+import org.quorate.host.command.HostPrograms;
+import org.quorate.host.network.NetworkFiles;
+import org.quorate.host.network.NetworkReload;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
+import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
 
@@ -144,8 +148,15 @@ class GuestNetworkTest {
   private void apply(String text) throws Exception {
     NetworkFiles files = new NetworkFiles(Path.of("/"));
     files.prepare(text);
-    new Reload(Path.of("/"), files, new HostPrograms(), Set::of, Duration.ZERO, lines -> repair())
-        .run(task);
+    new NetworkReload(
+            Path.of("/"),
+            files,
+            new HostPrograms(),
+            Set::of,
+            Duration.ZERO,
+            lines -> repair(),
+            Journal.in(dir))
+        .run(task, InterfacesView::text);
   }
 
   private static String master(String name) throws IOException {

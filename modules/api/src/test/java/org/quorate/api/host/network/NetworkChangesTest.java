@@ -20,10 +20,15 @@ import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Page;
 import org.quorate.api.Verb;
-import org.quorate.api.host.HostCommands;
+import org.quorate.host.command.HostCommands;
+import org.quorate.host.network.NetworkEditor;
+import org.quorate.host.network.NetworkFiles;
+import org.quorate.host.network.NetworkReload;
+import org.quorate.host.network.NetworkStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
+import org.quorate.operations.journal.Journal;
 import org.quorate.operations.tasks.Tasks;
 
 /** A node's network is changed, tried, and taken back when it cost the node its cluster. */
@@ -78,10 +83,14 @@ class NetworkChangesTest {
           return "";
         };
     NetworkFiles files = new NetworkFiles(root);
-    Reload reload = new Reload(root, files, host, () -> members, Duration.ZERO, lines -> {});
+    NetworkReload reload =
+        new NetworkReload(
+            root, files, host, () -> members, Duration.ZERO, lines -> {}, Journal.in(root));
     table =
         new MethodTable(
-            List.of(new NetworkMethods(root, files), new NetworkChanges(files, reload)));
+            List.of(
+                new NetworkMethods(new NetworkStatus(root, files), files),
+                new NetworkChangeMethods(new NetworkEditor(files), reload)));
   }
 
   private @Nullable Object call(Verb verb, String path, String... pairs) {
@@ -147,13 +156,6 @@ class NetworkChangesTest {
   }
 
   @Test
-  void anExpressionOfTheAdministratorIsExtendedOnce() {
-    String text = "iface br0\n  bridge_ports_condone_regex ^veth\n  bridge-ports none\n";
-    assertThat(InterfacesText.parse(text).keepingTaps().keepingTaps().text())
-        .isEqualTo(text.replace("^veth", "^veth|^tap[0-9]+i[0-9]+$"));
-  }
-
-  @Test
   void whatCannotWorkIsRefused() {
     refused("gateway", "type", "eth", "iface", "eno2", "gateway", "192.0.2.2");
     refused("bridge_ports", "type", "bridge", "iface", "vmbr1", "bridge_ports", "eno1");
@@ -209,21 +211,48 @@ class NetworkChangesTest {
           return "";
         };
     NetworkFiles files = new NetworkFiles(root);
-    Reload reload = new Reload(root, files, host, () -> ALL, Duration.ZERO, lines -> {});
-    table = new MethodTable(List.of(new NetworkChanges(files, reload)));
+    NetworkReload reload =
+        new NetworkReload(
+            root, files, host, () -> ALL, Duration.ZERO, lines -> {}, Journal.in(root));
+    table = new MethodTable(List.of(new NetworkChangeMethods(new NetworkEditor(files), reload)));
     call(Verb.PUT, "");
     var unused = Thread.interrupted();
     assertThat(loaded).containsExactly(KEEPING_TAPS);
   }
 
   @Test
-  void whatADaemonBeganAndDidNotEndIsEnded() throws IOException {
+  void whatADaemonBeganAndDidNotEndIsEnded() throws Exception {
     Files.move(file, file.resolveSibling("interfaces.before"));
     Files.writeString(file, "iface vmbr0 inet static\n\taddress 198.51.100.1/24\n");
     members = Set.of();
     HostCommands host = argv -> "";
     NetworkFiles files = new NetworkFiles(root);
-    new Reload(root, files, host, () -> members, Duration.ZERO, lines -> {}).resume();
+    recover(files, host);
     assertThat(file).hasContent(BEFORE);
+  }
+
+  @Test
+  void aRollbackThatAReleasedVersionLeftWithoutAnInterfacesFileIsFinished() throws Exception {
+    Files.move(file, file.resolveSibling("interfaces.before"));
+    Files.writeString(file.resolveSibling("interfaces.new"), "iface vmbr0 inet dhcp\n");
+    recover(new NetworkFiles(root), argv -> "");
+    assertThat(file).hasContent(BEFORE);
+    assertThat(file.resolveSibling("interfaces.new")).hasContent("iface vmbr0 inet dhcp\n");
+  }
+
+  @Test
+  void anInterruptedReloadIsKeptIfTheNodeHasQuorum() throws Exception {
+    Files.writeString(file.resolveSibling("interfaces.before"), "iface vmbr0 inet dhcp\n");
+    recover(new NetworkFiles(root), argv -> "");
+    assertThat(file).hasContent(BEFORE);
+    assertThat(file.resolveSibling("interfaces.before")).doesNotExist();
+  }
+
+  private void recover(NetworkFiles files, HostCommands host) throws Exception {
+    Journal journal = Journal.in(root);
+    new NetworkReload(root, files, host, () -> members, Duration.ZERO, lines -> {}, journal)
+        .registerRecovery();
+    journal.recoverNow(NetworkReload.KIND);
+    assertThat(journal.pending()).isEmpty();
   }
 }

@@ -1,0 +1,48 @@
+package org.quorate.host.command;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.model.process.Program;
+
+/** The real ones. */
+public final class HostPrograms implements HostCommands {
+  /** systemd's own time-out for a unit that stops is 90 s. */
+  private static final Duration LIMIT = Duration.ofSeconds(100);
+
+  @Override
+  public String run(List<String> argv) throws IOException, InterruptedException {
+    return run(argv, LIMIT);
+  }
+
+  @Override
+  public String runToEnd(List<String> argv) throws IOException, InterruptedException {
+    return run(argv, Program.NO_LIMIT);
+  }
+
+  private static String run(List<String> argv, Duration limit)
+      throws IOException, InterruptedException {
+    Program.Result result = result(argv, limit);
+    if (result.exitCode() != 0) {
+      throw new IOException(
+          "'" + String.join(" ", argv) + "' failed: " + result.errors().replaceAll("\\s+", " "));
+    }
+    return result.output();
+  }
+
+  @Override
+  public String output(List<String> argv) throws IOException, InterruptedException {
+    return result(argv, LIMIT).output();
+  }
+
+  private static Program.Result result(List<String> argv, Duration limit)
+      throws IOException, InterruptedException {
+    try {
+      return Program.run(argv, limit);
+    } catch (IOException failed) {
+      throw String.valueOf(failed.getMessage()).startsWith("Cannot run program")
+          ? new MissingProgram(argv.getFirst(), failed)
+          : failed;
+    }
+  }
+}

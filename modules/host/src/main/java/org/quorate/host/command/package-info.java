@@ -1,0 +1,3 @@
+/** Runs the host's programs. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.host.command;

@@ -1,0 +1,85 @@
+package org.quorate.host.disks;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.quorate.host.command.HostCommands;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A disk, a partition or what was made of them, as lsblk(8) shows it; texts are empty when unknown.
+ *
+ * @param name {@code /dev/sdb}
+ * @param parent what it is part of, or made of
+ * @param type {@code disk}, {@code part}, {@code lvm}, {@code crypt}, {@code raid1}, …
+ * @param bus {@code block:scsi:pci}
+ * @param rotates whether it is a hard disk
+ * @param table {@code gpt} or {@code dos}
+ * @param content the file system or what else its first bytes tell of
+ * @param mountpoint {@code [SWAP]} for swap
+ */
+public record BlockDevice(
+    String name,
+    String parent,
+    String type,
+    String bus,
+    long bytes,
+    boolean rotates,
+    String model,
+    String serial,
+    String vendor,
+    String wwn,
+    String table,
+    String content,
+    String mountpoint) {
+  private static final List<String> LSBLK =
+      List.of(
+          "lsblk",
+          "--json",
+          "--bytes",
+          "--list",
+          "--paths",
+          "--output",
+          "NAME,PKNAME,TYPE,SUBSYSTEMS,SIZE,ROTA,MODEL,SERIAL,VENDOR,WWN,PTTYPE,FSTYPE,MOUNTPOINT");
+
+  /** All that the host has now; one made of several others is there once for each. */
+  static List<BlockDevice> all(HostCommands host) throws IOException, InterruptedException {
+    try {
+      JsonNode devices = JsonMapper.shared().readTree(host.run(LSBLK)).path("blockdevices");
+      return StreamSupport.stream(devices.spliterator(), false).map(BlockDevice::of).toList();
+    } catch (JacksonException unreadable) {
+      throw new IOException("lsblk answered what is no JSON: " + unreadable.getOriginalMessage());
+    }
+  }
+
+  private static BlockDevice of(JsonNode device) {
+    return new BlockDevice(
+        text(device, "name"),
+        text(device, "pkname"),
+        text(device, "type"),
+        text(device, "subsystems"),
+        device.path("size").asLong(0),
+        device.path("rota").asBoolean(false),
+        text(device, "model"),
+        text(device, "serial"),
+        text(device, "vendor"),
+        text(device, "wwn"),
+        text(device, "pttype"),
+        text(device, "fstype"),
+        text(device, "mountpoint"));
+  }
+
+  private static String text(JsonNode device, String property) {
+    return device.path(property).asString("").strip();
+  }
+
+  boolean isPartition() {
+    return type.equals("part");
+  }
+
+  boolean isMounted() {
+    return !mountpoint.isEmpty();
+  }
+}

@@ -1,0 +1,150 @@
+package org.quorate.host.disks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.quorate.host.command.HostCommands;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.config.StorageFile;
+
+/** Disks with a file system that a systemd unit mounts at {@code /mnt/pve/NAME}. */
+public final class DirectoryMounts {
+  private static final String MOUNTS = "/mnt/pve/";
+
+  private static final String CONTENT = "images,rootdir,iso,backup,snippets,vztmpl";
+
+  private final HostCommands host;
+  private final LocalDisks disks;
+  private final DiskStorages storages;
+
+  private final Path units;
+
+  DirectoryMounts(HostCommands host, StorageFile definitions, NodeName node, Path root) {
+    this.host = host;
+    storages = new DiskStorages(definitions, node);
+    disks = new LocalDisks(host);
+    units = root.resolve("etc/systemd/system");
+  }
+
+  /** systemd writes a path's dashes as \x2d, its slashes as dashes. */
+  private Path unit(String name) {
+    return units.resolve("mnt-pve-" + name.replace("-", "\\x2d") + ".mount");
+  }
+
+  public List<Map<String, Object>> list() throws IOException {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    if (Files.isDirectory(units)) {
+      try (Stream<Path> all = Files.list(units)) {
+        for (Path unit : all.sorted().toList()) {
+          if (unit.getFileName().toString().matches("mnt-pve-.+\\.mount")) {
+            rows.add(row(unit));
+          }
+        }
+      }
+    }
+    return rows;
+  }
+
+  private static Map<String, Object> row(Path unit) throws IOException {
+    Map<String, String> keys = new LinkedHashMap<>();
+    FileText.of(ReadLimit.DEFAULT.readBytes(unit))
+        .text()
+        .lines()
+        .map(line -> line.split("=", 2))
+        .filter(pair -> pair.length == 2)
+        .forEach(pair -> keys.put(pair[0].strip(), pair[1].strip()));
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("unitfile", unit.toString());
+    row.put("path", keys.getOrDefault("Where", ""));
+    row.put("device", keys.getOrDefault("What", ""));
+    row.put("type", keys.getOrDefault("Type", ""));
+    row.put("options", keys.getOrDefault("Options", ""));
+    return row;
+  }
+
+  /** Formats an empty disk with ext4 or xfs and mounts it. */
+  public DiskOperation create(String name, String device, String type, boolean addStorage)
+      throws IOException, InterruptedException {
+
+    Map<String, String> where = Map.of("path", MOUNTS + name);
+    if (Files.exists(unit(name))) {
+      throw new Refused("'" + MOUNTS + name + "' is another disk's place already");
+    }
+    if (addStorage) {
+      storages.requireFree("dir", name, where);
+    }
+    BlockDevice disk = disks.requireEmpty(device);
+    return new DiskOperation(
+        "dircreate",
+        name,
+        log -> {
+          UUID uuid = UUID.randomUUID();
+          log.line("making a file system of type " + type + " on '" + disk.name() + "'");
+          host.runToEnd(
+              type.equals("xfs")
+                  ? List.of("mkfs.xfs", "-m", "uuid=" + uuid, disk.name())
+                  : List.of("mkfs.ext4", "-q", "-U", uuid.toString(), disk.name()));
+          Files.createDirectories(units);
+          Files.writeString(unit(name), text(name, uuid, type));
+          host.run(List.of("systemctl", "daemon-reload"));
+          host.run(List.of("udevadm", "settle", "--timeout=30"));
+          host.run(List.of("systemctl", "enable", "--now", unit(name).getFileName().toString()));
+          log.line("mounted it at '" + MOUNTS + name + "'");
+          if (addStorage) {
+            storages.add("dir", name, where, CONTENT);
+            log.line("defined storage '" + name + "'");
+          }
+        });
+  }
+
+  private static String text(String name, UUID uuid, String type) {
+    return "[Unit]\nDescription=Storage "
+        + name
+        + "\n\n[Mount]\nWhat=/dev/disk/by-uuid/"
+        + uuid
+        + "\nWhere="
+        + MOUNTS
+        + name
+        + "\nType="
+        + type
+        + "\nOptions=defaults\n\n[Install]\nWantedBy=multi-user.target\n";
+  }
+
+  public DiskOperation remove(String name, DiskCleanup cleanup)
+      throws IOException, InterruptedException {
+    Path unit = unit(name);
+    if (!name.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*") || !Files.isRegularFile(unit)) {
+      throw new Refused(
+          "no disk is mounted at '" + MOUNTS + name + "' by '" + unit.getFileName() + "'");
+    }
+    String device = String.valueOf(row(unit).get("device"));
+    return new DiskOperation(
+        "dirremove",
+        name,
+        log -> {
+          // Found while its link is there, and emptied only once nothing has it mounted.
+          BlockDevice disk = cleanup.disks() ? disks.find(device) : null;
+          host.run(List.of("systemctl", "stop", unit.getFileName().toString()));
+          host.run(List.of("systemctl", "disable", unit.getFileName().toString()));
+          Files.delete(unit);
+          host.run(List.of("systemctl", "daemon-reload"));
+          log.line("unmounted '" + MOUNTS + name + "'");
+          if (cleanup.storage()) {
+            storages.remove("dir", Map.of("path", MOUNTS + name), log);
+          }
+          if (disk != null) {
+            disks.wipe(disk);
+            log.line("wiped '" + disk.name() + "'");
+          }
+        });
+  }
+}

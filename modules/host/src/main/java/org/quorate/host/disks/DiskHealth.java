@@ -1,0 +1,121 @@
+package org.quorate.host.disks;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.host.command.HostCommands;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What a disk says of itself, asked by smartctl(8). */
+public final class DiskHealth {
+  static final String UNKNOWN = "UNKNOWN";
+  private static final int PERCENT = 100;
+
+  /** SCSI disks write a word of their own. */
+  private static final Pattern SCSI = Pattern.compile("SMART Health Status:\\s*(.+)");
+
+  private final HostCommands host;
+
+  DiskHealth(HostCommands host) {
+    this.host = host;
+  }
+
+  /**
+   * In short.
+   *
+   * @param verdict PASSED, FAILED or OK; {@link #UNKNOWN} when it does not tell
+   * @param left how many percent of its life are left; empty when it does not tell
+   */
+  record Summary(String verdict, OptionalInt left) {}
+
+  /** Without waking a disk that sleeps. */
+  Summary summary(String device) throws InterruptedException {
+    try {
+      JsonNode said = json("--nocheck=standby", "--health", "--attributes", device);
+      OptionalInt used = worn(said);
+      return new Summary(
+          verdict(said),
+          used.isPresent()
+              ? OptionalInt.of(Math.max(0, PERCENT - used.getAsInt()))
+              : OptionalInt.empty());
+    } catch (IOException silent) {
+      return new Summary(UNKNOWN, OptionalInt.empty());
+    }
+  }
+
+  /** Its verdict, and unless only that is wanted its attributes, or for other disks its words. */
+  Map<String, Object> details(String device, boolean verdictOnly)
+      throws IOException, InterruptedException {
+    JsonNode said = json("--health", "--attributes", device);
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("health", verdict(said));
+    if (verdictOnly) {
+      return row;
+    }
+    JsonNode table = said.path("ata_smart_attributes").path("table");
+    if (table.isArray()) {
+      row.put("type", "ata");
+      List<Map<String, Object>> attributes = new ArrayList<>();
+      table.forEach(one -> attributes.add(attribute(one)));
+      row.put("attributes", attributes);
+    } else {
+      row.put("type", "text");
+      String text = host.output(List.of("smartctl", "--health", "--attributes", device));
+      Matcher scsi = SCSI.matcher(text);
+      if (row.containsValue(UNKNOWN) && scsi.find()) {
+        row.put("health", scsi.group(1).strip());
+      }
+      row.put("text", text);
+    }
+    return row;
+  }
+
+  private JsonNode json(String... options) throws IOException, InterruptedException {
+    List<String> argv = new ArrayList<>(List.of("smartctl", "--json"));
+    argv.addAll(List.of(options));
+    try {
+      // Its exit code tells of the disk: a failing one is no failure of the program.
+      return JsonMapper.shared().readTree(host.output(argv));
+    } catch (JacksonException unreadable) {
+      throw new IOException("smartctl answered what is no JSON", unreadable);
+    }
+  }
+
+  private static String verdict(JsonNode said) {
+    JsonNode passed = said.path("smart_status").path("passed");
+    return passed.isBoolean() ? passed.asBoolean() ? "PASSED" : "FAILED" : UNKNOWN;
+  }
+
+  private static OptionalInt worn(JsonNode said) {
+    for (JsonNode used :
+        List.of(
+            said.path("endurance_used").path("current_percent"),
+            said.path("nvme_smart_health_information_log").path("percentage_used"))) {
+      if (used.isIntegralNumber()) {
+        return OptionalInt.of(used.asInt());
+      }
+    }
+    return OptionalInt.empty();
+  }
+
+  private static Map<String, Object> attribute(JsonNode one) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("id", one.path("id").asString(""));
+    row.put("name", one.path("name").asString(""));
+    row.put("value", one.path("value").asLong(0));
+    row.put("worst", one.path("worst").asLong(0));
+    row.put("threshold", one.path("thresh").asLong(0));
+    row.put("flags", one.path("flags").path("string").asString("").strip());
+    String failed = one.path("when_failed").asString("");
+    row.put("fail", failed.isEmpty() ? "-" : failed);
+    row.put("raw", one.path("raw").path("string").asString(""));
+    return row;
+  }
+}

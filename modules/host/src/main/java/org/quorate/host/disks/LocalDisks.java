@@ -1,0 +1,144 @@
+package org.quorate.host.disks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.host.command.HostCommands;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+
+/**
+ * The disks that may be taken or emptied. Nothing here empties one that something uses: that is
+ * looked up first, and wipefs(8) then opens the disk for itself alone, which the kernel refuses for
+ * one in use.
+ */
+public final class LocalDisks {
+  /** Loop devices let people try it without a disk. */
+  private static final Set<String> TAKEN = Set.of("disk", "part", "loop");
+
+  private final HostCommands host;
+
+  LocalDisks(HostCommands host) {
+    this.host = host;
+  }
+
+  /**
+   * The disk or partition of that name; links such as {@code /dev/disk/by-id/…} are followed.
+   *
+   * @throws InvalidInput when the node has none
+   */
+  BlockDevice find(String name) throws IOException, InterruptedException {
+    String real = name;
+    if (name.matches("/dev/[^\\p{Cntrl}]+") && Files.isSymbolicLink(Path.of(name))) {
+      real = Path.of(name).toRealPath().toString();
+    }
+    for (BlockDevice device : BlockDevice.all(host)) {
+      if (device.name().equals(real) && TAKEN.contains(device.type())) {
+        return device;
+      }
+    }
+    throw new InvalidInput(
+        "'" + Quoted.of(name) + "' is no disk of this node: use /dev/sdb, see 'lsblk'");
+  }
+
+  /** The disk, its partitions and what is made of them, as they are now. */
+  private List<BlockDevice> family(BlockDevice disk) throws IOException, InterruptedException {
+    List<BlockDevice> all = BlockDevice.all(host);
+    List<BlockDevice> family = new ArrayList<>();
+    all.stream().filter(one -> one.name().equals(disk.name())).findFirst().ifPresent(family::add);
+    for (int i = 0; i < family.size(); i++) {
+      String parent = family.get(i).name();
+      all.stream()
+          .filter(one -> one.parent().equals(parent) && !family.contains(one))
+          .forEach(family::add);
+    }
+    return family;
+  }
+
+  /** Refuses a disk that is mounted or belongs to something, as a whole or with a partition. */
+  void requireIdle(BlockDevice disk) throws IOException, InterruptedException {
+    Map<String, String> groups = groups();
+    List<String> pools =
+        OptionalProgram.output(host, List.of("zpool", "status", "-L", "-P"))
+            .lines()
+            .map(line -> line.strip().split("\\s+", 2)[0])
+            .toList();
+    for (BlockDevice one : family(disk)) {
+      String use = "";
+      if (one.isMounted()) {
+        use = one.mountpoint().startsWith("/") ? "mounted at '" + one.mountpoint() + "'" : "swap";
+      } else if (!TAKEN.contains(one.type())) {
+        use = "it is made of '" + one.parent() + "'";
+      } else if (groups.containsKey(one.name())) {
+        use = "it belongs to volume group '" + groups.get(one.name()) + "'";
+      } else if (pools.contains(one.name())) {
+        use = "it belongs to a ZFS pool";
+      }
+      if (!use.isEmpty()) {
+        throw new InvalidInput("'" + one.name() + "' is in use: " + use);
+      }
+    }
+  }
+
+  /** The volume group of each physical volume that has one. */
+  private Map<String, String> groups() throws IOException, InterruptedException {
+    Map<String, String> groups = new LinkedHashMap<>();
+    OptionalProgram.output(
+            host,
+            List.of("pvs", "--noheadings", "--separator", "|", "--options", "pv_name,vg_name"))
+        .lines()
+        .map(line -> line.strip().split("\\|", 2))
+        .filter(words -> words.length == 2 && !words[1].isEmpty())
+        .forEach(words -> groups.put(words[0], words[1]));
+    return groups;
+  }
+
+  /**
+   * The disk, which nothing uses and which holds nothing.
+   *
+   * @throws InvalidInput with what it holds
+   */
+  BlockDevice requireEmpty(String name) throws IOException, InterruptedException {
+    BlockDevice disk = find(name);
+    requireIdle(disk);
+    // lsblk knows contents from udev, which may not have seen the latest: wipefs looks itself.
+    String held =
+        family(disk).size() > 1
+            ? "partitions"
+            : host.run(List.of("wipefs", "--noheadings", "--output", "TYPE", disk.name()))
+                .strip()
+                .replaceAll("\\s+", ", ");
+    if (!held.isEmpty()) {
+      throw new InvalidInput(
+          "'"
+              + disk.name()
+              + "' is not empty, it holds "
+              + held
+              + ": if nobody needs that, wipe it with 'pvesh set /nodes/localhost/disks/wipedisk"
+              + " --disk "
+              + disk.name()
+              + "'");
+    }
+    return disk;
+  }
+
+  /** Makes a disk that nothing uses look empty, partitions first. */
+  void wipe(BlockDevice disk) throws IOException, InterruptedException {
+    requireIdle(disk);
+    for (BlockDevice one : family(disk).reversed()) {
+      host.run(List.of("wipefs", "--all", one.name()));
+    }
+  }
+
+  /** Gives a disk that nothing uses an empty partition table. */
+  void writeGpt(BlockDevice disk, Optional<String> uuid) throws IOException, InterruptedException {
+    wipe(disk);
+    host.run(List.of("sgdisk", "--clear", "--disk-guid=" + uuid.orElse("R"), disk.name()));
+  }
+}

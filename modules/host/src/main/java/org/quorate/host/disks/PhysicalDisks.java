@@ -1,0 +1,179 @@
+package org.quorate.host.disks;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.quorate.host.command.HostCommands;
+
+/** Lists the node's disks with their use and health, and initializes or wipes them. */
+public final class PhysicalDisks {
+
+  /** What the kernel makes itself, such as zram, hangs on no bus; an RBD image is no local disk. */
+  private static final Set<String> NOT_LOCAL = Set.of("block", "block:rbd");
+
+  private static final int NO_OSD = -1;
+
+  /** Where ceph-volume(8) writes down whose a logical volume is, and the disk below it. */
+  private static final Pattern OSD = Pattern.compile("(/dev/[^(]+)\\(.*ceph\\.osd_id=([0-9]+)");
+
+  private final HostCommands host;
+
+  private final LocalDisks disks;
+
+  private final DiskHealth health;
+
+  PhysicalDisks(HostCommands host) {
+    this.host = host;
+    disks = new LocalDisks(host);
+    health = new DiskHealth(host);
+  }
+
+  /** The disk's SMART verdict, and unless {@code verdictOnly} its attributes. */
+  public Map<String, Object> smart(String name, boolean verdictOnly)
+      throws IOException, InterruptedException {
+    return health.details(disks.find(name).name(), verdictOnly);
+  }
+
+  /** Writes an empty GPT to an unused disk. */
+  public DiskOperation initGpt(String name, Optional<String> uuid)
+      throws IOException, InterruptedException {
+    BlockDevice disk = disks.find(name);
+    disks.requireIdle(disk);
+
+    return new DiskOperation(
+        "diskinit",
+        disk.name().replaceFirst("^/dev/", ""),
+        log -> {
+          disks.writeGpt(disk, uuid);
+          log.line("'" + disk.name() + "' has an empty partition table");
+        });
+  }
+
+  public DiskOperation wipe(String name) throws IOException, InterruptedException {
+    BlockDevice disk = disks.find(name);
+    disks.requireIdle(disk);
+    return new DiskOperation(
+        "wipedisk",
+        disk.name().replaceFirst("^/dev/", ""),
+        log -> {
+          disks.wipe(disk);
+          log.line("'" + disk.name() + "' is empty");
+        });
+  }
+
+  /**
+   * One row per disk.
+   *
+   * @param type {@code unused}, {@code journal_disks}, or empty for all
+   */
+  public List<Map<String, Object>> list(String type, boolean withPartitions, boolean withHealth)
+      throws IOException, InterruptedException {
+    List<BlockDevice> devices = BlockDevice.all(host);
+    Set<String> divided = devices.stream().map(BlockDevice::parent).collect(Collectors.toSet());
+    Map<String, List<Integer>> osds = osds(devices);
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (BlockDevice device : devices) {
+      boolean wanted = device.type().equals("disk") || (device.isPartition() && withPartitions);
+      if (wanted && device.bytes() > 0 && !NOT_LOCAL.contains(device.bus())) {
+        Map<String, Object> row =
+            row(
+                device,
+                divided.contains(device.name()),
+                osds.getOrDefault(device.name(), List.of()));
+        if (matchesType(row, type)) {
+          if (!device.isPartition() && withHealth) {
+            DiskHealth.Summary state = health.summary(device.name());
+            row.put("health", state.verdict());
+            state.left().ifPresent(left -> row.put("wearout", left));
+          }
+          rows.add(row);
+        }
+      }
+    }
+    return rows;
+  }
+
+  private static boolean matchesType(Map<String, Object> row, String type) {
+    Object used = row.get("used");
+    return type.isEmpty()
+        || used == null
+        || (type.equals("journal_disks")
+            && (used.equals("LVM")
+                || (used.equals("partitions") && Integer.valueOf(1).equals(row.get("gpt")))));
+  }
+
+  /** The OSDs on each disk. */
+  private Map<String, List<Integer>> osds(List<BlockDevice> devices) throws InterruptedException {
+    Map<String, List<Integer>> osds = new LinkedHashMap<>();
+    if (devices.stream().anyMatch(one -> one.name().startsWith("/dev/mapper/ceph-"))) {
+      try {
+        for (String line :
+            host.run(
+                    List.of(
+                        "lvs", "--noheadings", "--separator", "|", "--options", "devices,lv_tags"))
+                .lines()
+                .toList()) {
+          Matcher osd = OSD.matcher(line);
+          if (osd.find()) {
+            osds.computeIfAbsent(osd.group(1), disk -> new ArrayList<>())
+                .add(Integer.valueOf(osd.group(2)));
+          }
+        }
+      } catch (IOException silent) {
+        return Map.of();
+      }
+    }
+    return osds;
+  }
+
+  private static Map<String, Object> row(BlockDevice device, boolean divided, List<Integer> osds) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("devpath", device.name());
+    row.put("size", device.bytes());
+    row.put("type", device.isPartition() ? "partition" : kind(device));
+    row.put("gpt", device.table().equals("gpt") ? 1 : 0);
+    row.put("mounted", device.isMounted() ? 1 : 0);
+    use(device, divided).ifPresent(use -> row.put("used", use));
+    Map<String, String> labels = new LinkedHashMap<>();
+    labels.put("model", device.model());
+    labels.put("serial", device.serial());
+    labels.put("vendor", device.vendor());
+    labels.put("wwn", device.wwn());
+    labels.values().removeIf(String::isEmpty);
+    row.putAll(labels);
+    if (device.isPartition()) {
+      row.put("parent", device.parent());
+    }
+    row.put("osdid", osds.isEmpty() ? NO_OSD : osds.getFirst());
+    if (!osds.isEmpty()) {
+      row.put("osdid-list", osds);
+    }
+    return row;
+  }
+
+  private static String kind(BlockDevice device) {
+    if (device.bus().contains("nvme")) {
+      return "nvme";
+    }
+    return device.rotates() ? "hdd" : "ssd";
+  }
+
+  private static Optional<String> use(BlockDevice device, boolean divided) {
+    return switch (device.content()) {
+      case "LVM2_member" -> Optional.of("LVM");
+      case "zfs_member" -> Optional.of("ZFS");
+      case "" ->
+          device.isMounted()
+              ? Optional.of("mounted")
+              : divided ? Optional.of("partitions") : Optional.empty();
+      default -> Optional.of(device.isMounted() ? "mounted" : device.content());
+    };
+  }
+}

@@ -1,0 +1,159 @@
+package org.quorate.host.hardware;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.PropertyString;
+
+/** What nodes can have under a common name, and how each is written. */
+public enum MappingKind {
+  PCI(
+      "PCI devices",
+      "On one node: node=node1,path=0000:01:00.0,id=10de:2204",
+      Map.of(
+          "path",
+          "(?:[0-9a-f]{4}:)?[0-9a-f]{2}:[0-9a-f]{2}(?:\\.[0-7])?(?:;[0-9a-f:.]+)*",
+          "id",
+          "[0-9a-f]{4}:[0-9a-f]{4}"),
+      Map.of("subsystem-id", "[0-9a-f]{4}:[0-9a-f]{4}", "iommugroup", "-?[0-9]{1,5}")),
+  USB(
+      "USB devices",
+      "On one node: node=node1,id=046d:c542, or with path=1-2 the one in that port",
+      Map.of("id", "[0-9a-f]{4}:[0-9a-f]{4}"),
+      Map.of("path", "[0-9]{1,3}-[0-9]{1,3}(?:\\.[0-9]{1,3})*")),
+  DIR(
+      "directories",
+      "On one node: node=node1,path=/srv/media",
+      Map.of("path", "/[^\\p{Cntrl}]*"),
+      Map.of());
+
+  private final String things;
+  private final String form;
+  private final Map<String, String> needed;
+  private final Map<String, String> possible;
+
+  MappingKind(
+      String things, String form, Map<String, String> needed, Map<String, String> possible) {
+    this.things = things;
+    this.form = form;
+    this.needed = needed;
+    this.possible = possible;
+  }
+
+  /** As in paths and file names. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  public String things() {
+    return things;
+  }
+
+  /** An example of what stands for one node. */
+  public String form() {
+    return form;
+  }
+
+  /** The key under which lists say what a node lacks. */
+  public String faults() {
+    return this == USB ? "error" : "checks";
+  }
+
+  static Object json(String key, String value) {
+    boolean flag = key.equals("mdev") || key.equals("live-migration-capable");
+    return flag && Flag.parse(value).isPresent() ? (Object) (Flag.isOn(value) ? 1 : 0) : value;
+  }
+
+  /** Refuses what names no node or no device, or in the wrong way. */
+  void require(String map) {
+    PropertyString given;
+    try {
+      given = PropertyString.parse(map, "path");
+      var unused = new NodeName(given.get("node").orElse(""));
+    } catch (InvalidInput wrong) {
+      throw refused(map);
+    }
+    needed.forEach(
+        (key, pattern) -> {
+          if (!given.get(key).orElse("").matches(pattern)) {
+            throw refused(map);
+          }
+        });
+    given
+        .asMap()
+        .forEach(
+            (key, value) -> {
+              boolean known =
+                  key.equals("node")
+                      || key.equals("description")
+                      || needed.containsKey(key)
+                      || value.matches(possible.getOrDefault(key, "(?!)"));
+              if (!known) {
+                throw refused(map);
+              }
+            });
+  }
+
+  private Refused refused(String map) {
+    return Refused.parameter("map", "'" + Quoted.of(map) + "' is none. " + form);
+  }
+
+  /** What this node lacks of it, a sentence each. */
+  public List<String> faults(PropertyString map, HostDevices devices) throws IOException {
+    String path = map.get("path").orElse("");
+    String id = map.get("id").orElse("");
+    return switch (this) {
+      case PCI -> pci(path, id, map.get("iommugroup"), devices);
+      case USB ->
+          devices.usb().stream()
+                  .filter(device -> id.equals(device.get("vendid") + ":" + device.get("prodid")))
+                  .anyMatch(device -> path.isEmpty() || path.equals(device.get("usbpath")))
+              ? List.of()
+              : List.of(
+                  "there is no device " + id + (path.isEmpty() ? "" : " in the port " + path));
+      case DIR -> isDirectory(path) ? List.of() : List.of("there is no directory " + path);
+    };
+  }
+
+  private static boolean isDirectory(String path) {
+    try {
+      return Files.isDirectory(Path.of(path));
+    } catch (InvalidPathException wrong) {
+      return false;
+    }
+  }
+
+  private static List<String> pci(
+      String paths, String id, Optional<String> group, HostDevices devices) throws IOException {
+    List<String> faults = new ArrayList<>();
+    for (String path : paths.split(";", -1)) {
+      String domain = path.matches("[0-9a-f]{4}:.*") ? path : "0000:" + path;
+      String address = domain.contains(".") ? domain : domain + ".0";
+      Optional<Map<String, Object>> found = devices.pci(address);
+      if (found.isEmpty()) {
+        faults.add("there is no device at " + path);
+        continue;
+      }
+      String is = (found.get().get("vendor") + ":" + found.get().get("device")).replace("0x", "");
+      if (!id.isEmpty() && !id.equals(is)) {
+        faults.add("at " + path + " is " + is + ", not " + id);
+      }
+      String now = String.valueOf(found.get().get("iommugroup"));
+      if (group.isPresent() && !group.get().equals(now)) {
+        faults.add(path + " is in IOMMU group " + now + ", not " + group.get());
+      }
+    }
+    return faults;
+  }
+}

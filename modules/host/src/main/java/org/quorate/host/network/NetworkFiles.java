@@ -1,0 +1,145 @@
+package org.quorate.host.network;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.quorate.clusterfs.difference.UnifiedDiff;
+import org.quorate.model.config.FileText;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * {@code /etc/network/interfaces}, and beside it {@code interfaces.new} with the changes that are
+ * not applied yet. While changes are tried {@code interfaces.before} has the way back.
+ */
+public final class NetworkFiles {
+  private final Path now;
+  private final Path wanted;
+  private final Path before;
+
+  /**
+   * @param root the host's {@code /}
+   */
+  public NetworkFiles(Path root) {
+    now = root.resolve("etc/network/interfaces");
+    wanted = now.resolveSibling("interfaces.new");
+    before = now.resolveSibling("interfaces.before");
+  }
+
+  private static Optional<String> read(Path file) throws IOException {
+    try {
+      return Optional.of(FileText.of(ReadLimit.DEFAULT.readBytes(file)).text());
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    }
+  }
+
+  /** What the host goes by. */
+  String applied() throws IOException {
+    return read(now).orElse(InterfacesText.NONE);
+  }
+
+  /** The text with all changes, applied or not. */
+  public String text() throws IOException {
+    Optional<String> changed = read(wanted);
+    return changed.isPresent() ? changed.get() : applied();
+  }
+
+  /** The changes that are not applied, as {@code diff -u} shows them; empty when there are none. */
+  public String changes(UnaryOperator<String> view) throws IOException {
+    Optional<String> changed = read(wanted);
+    return changed.isEmpty()
+        ? ""
+        : UnifiedDiff.of(
+                "etc/network/interfaces",
+                view.apply(applied()).getBytes(StandardCharsets.UTF_8),
+                view.apply(changed.get()).getBytes(StandardCharsets.UTF_8))
+            .text();
+  }
+
+  /** The file that the host will go by. */
+  Path pending() {
+    return Files.exists(wanted) ? wanted : now;
+  }
+
+  public void prepare(String text) throws IOException {
+    if (text.equals(applied())) {
+      forget();
+      return;
+    }
+    DurableFile.write(wanted, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  void forget() throws IOException {
+    Files.deleteIfExists(wanted);
+  }
+
+  /** Applies {@link InterfacesText#keepingTaps} to both files, since either may be loaded. */
+  void keepTaps() throws IOException {
+    for (Path file : List.of(now, wanted)) {
+      if (Files.exists(file)) {
+        FileText old = FileText.of(ReadLimit.DEFAULT.readBytes(file));
+        InterfacesText text = InterfacesText.parse(old.text());
+        String kept = text.keepingTaps().text();
+        if (!kept.equals(text.text())) {
+          Path real = file.toRealPath();
+          Path half = real.resolveSibling("interfaces.taps");
+          Files.copy(
+              real, half, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+          Files.write(
+              half, old.bytes(kept), StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+          Files.move(half, real, StandardCopyOption.ATOMIC_MOVE);
+        }
+      }
+    }
+  }
+
+  /** Puts the changes in place, and keeps what was there. */
+  void replace() throws IOException {
+    if (Files.exists(wanted)) {
+      DurableFile.write(before, applied().getBytes(StandardCharsets.UTF_8));
+      DurableFile.sync(wanted);
+      install(wanted);
+    }
+  }
+
+  /** Whether changes are being tried, or were when the daemon ended. */
+  boolean isTrying() {
+    return Files.exists(before);
+  }
+
+  void keep() throws IOException {
+    if (Files.deleteIfExists(before)) {
+      DurableFile.sync(now.resolveSibling("."));
+    }
+  }
+
+  /** Puts back what was there before; the changes wait again. */
+  void restore() throws IOException {
+    if (Files.exists(before)) {
+      // Copied, not renamed: the host must have an interfaces file after a crash at any point.
+      if (Files.exists(now) && !read(now).equals(read(before))) {
+        DurableFile.write(
+            wanted, ReadLimit.DEFAULT.readBytes(now), Files.getPosixFilePermissions(now));
+      }
+      install(before);
+    }
+  }
+
+  /** Whether a released version crashed between the two renames of its rollback. */
+  boolean isHalfRestored() {
+    return isTrying() && !Files.exists(now) && Files.exists(wanted);
+  }
+
+  private void install(Path file) throws IOException {
+    Files.move(file, now, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.sync(now.resolveSibling("."));
+  }
+}

@@ -1,0 +1,188 @@
+package org.quorate.host.network;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.quorate.host.command.HostCommands;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery;
+import org.quorate.operations.journal.TrackedOperation;
+
+/**
+ * Applies a node's network changes with ifupdown2. A node that no longer sees the others afterwards
+ * goes back to what it had, well before a watchdog would take it for lost.
+ */
+public final class NetworkReload {
+  /** The state is in {@code interfaces.before}, where released versions keep it too. */
+  public static final OperationKind KIND = OperationKind.persistent("network-reload", "testing");
+
+  private static final String SUBJECT = "interfaces";
+  private static final long LOOK_MS = 500;
+
+  private final Path root;
+  private final NetworkFiles files;
+  private final HostCommands host;
+  private final Supplier<Set<NodeName>> members;
+  private final Duration patience;
+  private final Reconnection guests;
+  private final Journal journal;
+
+  /** Plugs in again those interfaces of running guests that a reload has unplugged. */
+  @FunctionalInterface
+  public interface Reconnection {
+    void run(Progress log) throws IOException, InterruptedException;
+  }
+
+  /**
+   * @param members the nodes that this one sees, itself among them; empty without quorum
+   * @param patience how long Corosync may take to find its way again
+   */
+  public NetworkReload(
+      Path root,
+      NetworkFiles files,
+      HostCommands host,
+      Supplier<Set<NodeName>> members,
+      Duration patience,
+      Reconnection guests,
+      Journal journal) {
+    this.journal = journal;
+    this.guests = guests;
+    this.root = root;
+    this.files = files;
+    this.host = host;
+    this.members = members;
+    this.patience = patience;
+  }
+
+  /** Refuses where nothing can apply changes without a restart of the host. */
+  public void requireReady() {
+    if (!Files.exists(root.resolve("usr/sbin/ifreload"))
+        && !Files.exists(root.resolve("sbin/ifreload"))) {
+      throw new Refused(
+          "changes cannot be applied while the host runs: install ifupdown2, or move"
+              + " /etc/network/interfaces.new over /etc/network/interfaces and restart the host");
+    }
+    if (files.isTrying()) {
+      throw new Refused("changes of the network are being applied: wait for their task");
+    }
+  }
+
+  /**
+   * Applies the staged changes, and rolls them back if the node loses other members.
+   *
+   * @param redaction masks credentials in the difference that is logged
+   */
+  public void run(Progress log, UnaryOperator<String> redaction)
+      throws IOException, InterruptedException {
+    Set<NodeName> seen = members.get();
+    // A text that ifupdown2 cannot read is refused before anything changes.
+    var readable =
+        host.run(List.of("ifquery", "--all", "--interfaces", files.pending().toString()));
+    files.changes(redaction).lines().forEach(log::line);
+    files.keepTaps();
+    try (TrackedOperation _ = journal.track(KIND.of(SUBJECT))) {
+      apply(seen, log);
+    }
+  }
+
+  private void apply(Set<NodeName> seen, Progress log) throws IOException, InterruptedException {
+    files.replace();
+    try {
+      log.line("ifreload --all");
+      load(log);
+      reconnect(log);
+      Set<NodeName> lost = lost(seen);
+      if (lost.isEmpty()) {
+        files.keep();
+        return;
+      }
+      throw new IOException("this node no longer saw " + lost);
+    } catch (IOException | InterruptedException failed) {
+      back();
+      Uninterruptible.run(() -> reconnect(log));
+      log.line("the configuration from before is in place again; the changes still wait");
+      throw failed;
+    }
+  }
+
+  private void reconnect(Progress log) throws InterruptedException {
+    try {
+      guests.run(log);
+    } catch (IOException failed) {
+      log.warn("cannot check the network interfaces of running guests: " + failed.getMessage());
+    }
+  }
+
+  /** It complains as well of interfaces that nobody changed, and sets up all others. */
+  private void load(Progress log) throws InterruptedException {
+    try {
+      host.run(List.of("ifreload", "--all")).lines().forEach(log::line);
+    } catch (IOException complaint) {
+      log.warn(String.valueOf(complaint.getMessage()));
+    }
+  }
+
+  /**
+   * Which nodes are missing when the time is over. In its first half nothing counts: a node that is
+   * cut off still sees the others until Corosync has missed them.
+   */
+  private Set<NodeName> lost(Set<NodeName> seen) throws InterruptedException {
+    Thread.sleep(patience.dividedBy(2));
+    long end = System.nanoTime() + patience.dividedBy(2).toNanos();
+    while (true) {
+      Set<NodeName> lost = new TreeSet<>(Comparator.comparing(NodeName::value));
+      lost.addAll(seen);
+      lost.removeAll(members.get());
+      if (lost.isEmpty() || System.nanoTime() > end) {
+        return lost;
+      }
+      Thread.sleep(LOOK_MS);
+    }
+  }
+
+  private void back() throws IOException {
+    // An interrupt would abort the synced writes.
+    var unused =
+        Uninterruptible.get(
+            () -> {
+              files.restore();
+              return host.run(List.of("ifreload", "--all"));
+            });
+  }
+
+  /** Registers the recovery, and reports a reload that an earlier daemon did not finish. */
+  public void registerRecovery() {
+    journal.register(KIND, (operation, log) -> recover(log));
+    if (files.isTrying()) {
+      journal.detected(KIND.of(SUBJECT));
+    }
+  }
+
+  /** Keeps the new configuration if the node has quorum with it; otherwise rolls back. */
+  private Recovery.Outcome recover(Progress log) throws IOException, InterruptedException {
+    if (files.isHalfRestored()) {
+      back();
+    } else if (files.isTrying()) {
+      Thread.sleep(patience);
+      if (members.get().isEmpty()) {
+        log.warn("no quorum after a change of the network: the one from before is put back");
+        back();
+      } else {
+        files.keep();
+      }
+    }
+    return Recovery.Outcome.DONE;
+  }
+}

@@ -1,0 +1,49 @@
+package org.quorate.host.system;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.quorate.host.command.HostCommands;
+import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
+
+/** Reads files and runs commands for a support report. A failure becomes part of the text. */
+public final class Diagnostics {
+
+  /** A host that hangs should still be able to tell so. */
+  private static final List<String> LIMITED = List.of("timeout", "10");
+
+  private static final int FILE_MAX = 64 * 1024;
+
+  private final Path root;
+  private final HostCommands host;
+
+  /**
+   * @param root the host's {@code /}
+   */
+  public Diagnostics(Path root, HostCommands host) {
+    this.root = root;
+    this.host = host;
+  }
+
+  public String read(String file, UnaryOperator<String> view) {
+    try {
+      String text =
+          view.apply(
+              FileText.of(ReadLimit.DEFAULT.readBytes(root.resolve(file.substring(1)))).text());
+      return text.substring(0, Math.min(text.length(), FILE_MAX));
+    } catch (IOException unreadable) {
+      return "(" + unreadable + ")";
+    }
+  }
+
+  public String run(List<String> command) throws InterruptedException {
+    try {
+      return host.run(Stream.concat(LIMITED.stream(), command.stream()).toList());
+    } catch (IOException failed) {
+      return "(" + failed.getMessage() + ")";
+    }
+  }
+}

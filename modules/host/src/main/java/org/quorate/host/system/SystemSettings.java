@@ -1,0 +1,110 @@
+package org.quorate.host.system;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.host.command.HostCommands;
+import org.quorate.model.Refused;
+import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tree.TextDigest;
+
+/** The host's DNS resolver, hosts file, time zone and power state. */
+public final class SystemSettings {
+
+  private static final int SERVERS = 3;
+
+  private final Path root;
+  private final HostCommands host;
+
+  /**
+   * @param root the host's {@code /}
+   */
+  public SystemSettings(Path root, HostCommands host) {
+    this.root = root;
+    this.host = host;
+  }
+
+  private Path file(String name) {
+    return root.resolve("etc").resolve(name);
+  }
+
+  private String text(String name) throws IOException {
+    try {
+      return FileText.of(ReadLimit.DEFAULT.readBytes(file(name))).text();
+    } catch (NoSuchFileException none) {
+      return "";
+    }
+  }
+
+  public Map<String, Object> dns() throws IOException {
+    Map<String, Object> out = new LinkedHashMap<>();
+    int servers = 0;
+    for (String line : text("resolv.conf").lines().toList()) {
+      String[] words = line.strip().split("\\s+", 2);
+      if (words.length < 2) {
+        continue;
+      }
+      if (words[0].equals("nameserver") && servers < SERVERS) {
+        out.put("dns" + ++servers, words[1]);
+      } else if (words[0].equals("search") || words[0].equals("domain")) {
+        out.put("search", words[1]);
+      }
+    }
+    return out;
+  }
+
+  /** What else stands in the file, options for example, stays. */
+  public void setDns(String search, List<String> servers) throws IOException {
+    List<String> lines = new ArrayList<>();
+    lines.add("search " + search);
+    servers.forEach(server -> lines.add("nameserver " + server));
+    if (lines.size() == 1) {
+      throw Refused.parameter("dns1", "a host needs a name server");
+    }
+    text("resolv.conf")
+        .lines()
+        .filter(line -> !line.strip().matches("(nameserver|search|domain)\\s.*"))
+        .forEach(lines::add);
+    replace("resolv.conf", String.join("\n", lines) + "\n");
+  }
+
+  public Map<String, Object> hosts() throws IOException {
+    String text = text("hosts");
+    return Map.of("data", text, "digest", TextDigest.of(text));
+  }
+
+  public void setHosts(String text, Optional<String> seen) throws IOException {
+
+    if (seen.isPresent()) {
+      TextDigest.require(seen, text("hosts"));
+    }
+    String data = text.replace("\r\n", "\n");
+    replace("hosts", data.endsWith("\n") ? data : data + "\n");
+  }
+
+  /** In place: containers and resolvconf hold these files by links and mounts. */
+  private void replace(String name, String text) throws IOException {
+    Files.writeString(file(name), text);
+  }
+
+  public void setTimeZone(String zone) throws IOException, InterruptedException {
+
+    if (!Files.isRegularFile(root.resolve("usr/share/zoneinfo").resolve(zone))) {
+      throw Refused.parameter("timezone", "there is no time zone '" + zone + "'");
+    }
+    var unused = host.run(List.of("timedatectl", "set-timezone", zone));
+  }
+
+  /** systemd stops the guests with the unit quorate-guests, and HA does what its policy says. */
+  public void shutDown(boolean reboot) throws IOException, InterruptedException {
+    String how = reboot ? "reboot" : "poweroff";
+    var unused = host.run(List.of("systemctl", "--no-block", how));
+  }
+}
