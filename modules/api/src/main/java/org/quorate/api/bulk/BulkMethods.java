@@ -15,6 +15,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.bulk.action.BulkActions;
 import org.quorate.guest.bulk.action.GuestSelection;
+import org.quorate.guest.vm.Guests;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -29,9 +30,11 @@ public final class BulkMethods implements MethodSet {
   static final Type TIMEOUT = Type.integer(0, 7200);
   static final Type WORKERS = Type.integer(1, 64);
 
-  private final BulkActions guests;
+  private final BulkActions actions;
+  private final Guests guests;
 
-  public BulkMethods(BulkActions guests) {
+  public BulkMethods(BulkActions actions, Guests guests) {
+    this.actions = actions;
     this.guests = guests;
   }
 
@@ -46,7 +49,7 @@ public final class BulkMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
-    BulkRights rights = new BulkRights(guests.guests().driver()::local);
+    BulkRights rights = new BulkRights(guests.driver()::local);
     return List.of(
         method(
             "startall",
@@ -71,7 +74,7 @@ public final class BulkMethods implements MethodSet {
                     Type.STORAGE,
                     "Where to (default: each VM's vmstatestorage, else the storage of its first"
                         + " disk)"),
-            rights.suspend(true).and(BulkRights.stateStorages(guests.guests())),
+            rights.suspend(true).and(BulkRights.stateStorages(guests)),
             this::suspendAll),
         method(
             "migrateall",
@@ -109,8 +112,8 @@ public final class BulkMethods implements MethodSet {
   private Object startAll(Call call) {
     GuestSelection selection = selection(call, call.flag("force", false));
 
-    guests.requireQuorum();
-    return task(call, "startall", log -> guests.startAll(selection, log));
+    actions.requireQuorum();
+    return task(call, "startall", log -> actions.startAll(selection, log));
   }
 
   private Object stopAll(Call call) {
@@ -118,7 +121,7 @@ public final class BulkMethods implements MethodSet {
 
     int seconds = call.integer("timeout", SHUTDOWN_SECONDS);
     boolean force = call.flag("force-stop", true);
-    return task(call, "stopall", log -> guests.shutDownAll(selection, seconds, force, log));
+    return task(call, "stopall", log -> actions.shutDownAll(selection, seconds, force, log));
   }
 
   private Object suspendAll(Call call) {
@@ -127,7 +130,7 @@ public final class BulkMethods implements MethodSet {
     boolean toDisk = call.flag("to-disk", true);
     Optional<StorageId> storage = call.optional("statestorage").map(StorageId::new);
 
-    return task(call, "suspendall", log -> guests.suspendAll(selection, toDisk, storage, log));
+    return task(call, "suspendall", log -> actions.suspendAll(selection, toDisk, storage, log));
   }
 
   private Object migrateAll(Call call) {
@@ -139,9 +142,9 @@ public final class BulkMethods implements MethodSet {
     if (target.filter(call.node()::equals).isPresent()) {
       throw ApiException.parameter("target", "The VMs are on this node already.");
     }
-    guests.requireQuorum();
+    actions.requireQuorum();
     boolean copies = call.flag("with-local-disks", false);
-    return task(call, "migrateall", log -> guests.migrateAll(selection, target, copies, log));
+    return task(call, "migrateall", log -> actions.migrateAll(selection, target, copies, log));
   }
 
   private static Object task(Call call, String type, TaskBody body) {

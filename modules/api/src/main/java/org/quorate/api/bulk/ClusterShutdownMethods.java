@@ -19,6 +19,7 @@ import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.bulk.action.BulkActions;
 import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.guest.bulk.shutdown.ClusterShutdown;
@@ -39,6 +40,7 @@ public final class ClusterShutdownMethods implements MethodSet {
   private static final String POWER = "Sys.PowerMgmt";
 
   private final BulkActions guests;
+  private final ConfigStore configs;
   private final ClusterShutdownMark mark;
   private final Supplier<ClusterInfo> cluster;
   private final Tree tree;
@@ -49,11 +51,13 @@ public final class ClusterShutdownMethods implements MethodSet {
    */
   public ClusterShutdownMethods(
       BulkActions guests,
+      ConfigStore configs,
       ClusterShutdownMark mark,
       Supplier<ClusterInfo> cluster,
       Tree tree,
       Function<Request, @Nullable Object> nodes) {
     this.guests = guests;
+    this.configs = configs;
     this.mark = mark;
     this.cluster = cluster;
     this.tree = tree;
@@ -144,7 +148,7 @@ public final class ClusterShutdownMethods implements MethodSet {
     SortedMap<NodeName, Boolean> online = new TreeMap<>();
     info.nodes().forEach(node -> online.put(node.name(), node.member()));
     online.put(info.node(), true);
-    SortedMap<VmId, NodeName> homes = guests.guests().configs().everywhere();
+    SortedMap<VmId, NodeName> homes = configs.everywhere();
     Map<VmId, Startup> startups = new HashMap<>();
     homes.forEach((vmid, node) -> startups.put(vmid, ShutdownOrder.startup(tree, node, vmid)));
     OrderFile order = OrderFile.parse(tree.read(OrderFile.PATH).orElse(""));

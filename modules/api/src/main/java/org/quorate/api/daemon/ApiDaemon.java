@@ -126,6 +126,7 @@ import org.quorate.guest.replication.job.GuestReplicator;
 import org.quorate.guest.replication.job.ReplicationConfig;
 import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vm.VmEvacuation;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.host.HostModule;
@@ -391,7 +392,8 @@ public final class ApiDaemon implements AutoCloseable {
         BackupDefaults.in(settings.etcPve().resolveSibling("vzdump.conf"));
     BackupRunner backups =
         new BackupRunner(
-            guests,
+            guests.driver(),
+            guests.backups()::take,
             storages,
             settings.node(),
             vmid -> ha.requests().steered(new ServiceId("vm", vmid.toString())),
@@ -431,22 +433,26 @@ public final class ApiDaemon implements AutoCloseable {
             consoles,
             (user, path) ->
                 users.active(user) ? users.decision().on(user, path).keySet() : Set.of()));
-    BulkActions nodeGuests =
+    BulkActions bulkActions =
         new BulkActions(
-            guests,
+            guests.driver(),
+            new VmEvacuation(guests, configs::datacenterCfg),
+            guests.ownership(),
             new HaBulkControl(ha.requests(), new HaAbsence(programs)),
             configs::datacenterCfg);
-    methods.add(new BulkMethods(nodeGuests));
+    methods.add(new BulkMethods(bulkActions, guests));
     Path haRun = settings.run().resolve("quorate");
     ClusterShutdownMark shutdownMark = new ClusterShutdownMark(haRun, SystemCalls::bootMs);
     methods.add(
-        new ClusterShutdownMethods(nodeGuests, shutdownMark, cluster::info, tree, this::asked));
+        new ClusterShutdownMethods(
+            bulkActions, guests.configs(), shutdownMark, cluster::info, tree, this::asked));
 
     methods.add(new ClusterBulkMethods(guests.configs()::everywhere, this::asked));
     Path nodeConfig = guestSettings.nodes().resolve(settings.node().value()).resolve("config");
     BootStart bootStart =
         new BootStart(
-            nodeGuests,
+            bulkActions,
+            guests.bootQueue(),
             settings.run().resolve("quorate"),
             guestSettings.locks(),
             nodeConfig,
@@ -467,7 +473,8 @@ public final class ApiDaemon implements AutoCloseable {
     metrics.schedule(scheduler);
     replicationJobs.schedule(scheduler);
     ha.scheduleRearming(scheduler, () -> isFirst(cluster, settings.node()));
-    new BackupJobs(jobs, backups, guests, settings.node(), clock).watch(scheduler, tasks);
+    new BackupJobs(jobs, backups, guests.ownership(), settings.node(), clock)
+        .schedule(scheduler, tasks);
     new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
         .watch(scheduler, guests);
     SharedMemory.watch(scheduler, guests.machines(), nodeConfig);

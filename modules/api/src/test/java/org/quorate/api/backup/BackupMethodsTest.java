@@ -68,7 +68,8 @@ class BackupMethodsTest {
         new SectionFile(new Tree(pve, Tree.LIMIT), (path, edit) -> edit.call(), "jobs.cfg");
     BackupRunner run =
         new BackupRunner(
-            guests,
+            guests.driver(),
+            guests.backups()::take,
             storages,
             NODE,
             vmid -> false,
@@ -76,7 +77,7 @@ class BackupMethodsTest {
             () -> "demo",
             this::instant,
             BackupDefaults.in(dir.resolve("vzdump.conf")));
-    jobs = new BackupJobs(file, run, guests, NODE, this::instant);
+    jobs = new BackupJobs(file, run, guests.ownership(), NODE, this::instant);
     table =
         new MethodTable(
             List.of(

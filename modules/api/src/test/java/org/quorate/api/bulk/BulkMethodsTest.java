@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,6 +42,7 @@ import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vm.VmEvacuation;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
@@ -82,9 +85,17 @@ class BulkMethodsTest {
             new Storages(dir.resolve("pve/storage.cfg"), NODE),
             new Others(),
             () -> new Quorum.View(quorum, quorum == Quorum.State.PRESENT ? "" : "no quorum"));
-    all =
-        new BulkActions(guests, new HaBulkControl(new Ha(), () -> false), () -> "max_workers: 2\n");
-    table = new MethodTable(List.of(new BulkMethods(all)));
+    all = actions(() -> false, () -> "max_workers: 2\n");
+    table = new MethodTable(List.of(new BulkMethods(all, guests)));
+  }
+
+  private BulkActions actions(BooleanSupplier haAbsent, Supplier<String> datacenter) {
+    return new BulkActions(
+        guests.driver(),
+        new VmEvacuation(guests, datacenter),
+        guests.ownership(),
+        new HaBulkControl(new Ha(), haAbsent),
+        datacenter);
   }
 
   @AfterEach
@@ -220,6 +231,7 @@ class BulkMethodsTest {
     Path run = dir.resolve("run/quorate");
     new BootStart(
             all,
+            guests.bootQueue(),
             run,
             settings.locks(),
             dir.resolve("pve/nodes/node1/config"),
@@ -442,11 +454,7 @@ class BulkMethodsTest {
     managed.add(ServiceId.parse("vm:100"));
     HaAbsence absence =
         new HaAbsence(argv -> argv.contains("is-active") ? "failed\n" : "stopping\n");
-    table =
-        new MethodTable(
-            List.of(
-                new BulkMethods(
-                    new BulkActions(guests, new HaBulkControl(new Ha(), absence), () -> ""))));
+    table = new MethodTable(List.of(new BulkMethods(actions(absence, () -> ""), guests)));
 
     call("stopall", Map.of());
     assertThat(running()).isEmpty();

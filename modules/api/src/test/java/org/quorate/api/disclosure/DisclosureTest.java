@@ -170,7 +170,8 @@ class DisclosureTest {
     CephFile cephFile = new CephFile(tree, (file, edit) -> edit.call());
     BackupRunner backups =
         new BackupRunner(
-            guests,
+            guests.driver(),
+            guests.backups()::take,
             storages,
             NODE,
             vmid -> false,

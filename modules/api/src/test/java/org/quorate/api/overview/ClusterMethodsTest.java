@@ -32,6 +32,7 @@ import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.Tasks;
@@ -256,7 +257,8 @@ class ClusterMethodsTest {
   @Test
   void withoutTheMountItSaysWhatToDo() {
     assertThatThrownBy(() -> new GuestConfigs(etcPve.resolve("absent")).all())
-        .isInstanceOf(ApiException.class)
+        .isInstanceOfSatisfying(
+            Refused.class, refused -> assertThat(ApiException.of(refused).status()).isEqualTo(500))
         .hasMessageContaining("quorate-clusterfs is starting or stopped");
   }
 

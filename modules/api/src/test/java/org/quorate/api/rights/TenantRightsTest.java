@@ -89,7 +89,14 @@ class TenantRightsTest {
     Guests guests = new Guests(GuestSettings.of(NODE, pve, dir.resolve("run")), storages);
     BackupRunner backups =
         new BackupRunner(
-            guests, storages, NODE, vmid -> false, pool -> List.of(), () -> "", () -> now);
+            guests.driver(),
+            guests.backups()::take,
+            storages,
+            NODE,
+            vmid -> false,
+            pool -> List.of(),
+            () -> "",
+            () -> now);
     table =
         new MethodTable(
             List.of(

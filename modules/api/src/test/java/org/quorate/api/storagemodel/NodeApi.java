@@ -80,7 +80,14 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
             daemon);
     BackupRunner backups =
         new BackupRunner(
-            guests, storages, node, vmid -> false, pool -> List.of(), () -> "", daemon);
+            guests.driver(),
+            guests.backups()::take,
+            storages,
+            node,
+            vmid -> false,
+            pool -> List.of(),
+            () -> "",
+            daemon);
     ClusterFsClient unused = new ClusterFsClient(run.resolve("none"), ClusterFsClient.LIMIT);
     List<MethodSet> methods =
         List.of(

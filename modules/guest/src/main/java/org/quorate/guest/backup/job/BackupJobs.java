@@ -5,7 +5,7 @@ import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
-import org.quorate.guest.vm.Guests;
+import org.quorate.guest.Ownership;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -26,21 +26,25 @@ public final class BackupJobs {
   private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
   private final SectionFile file;
   private final BackupRunner backups;
-  private final Guests guests;
+  private final Ownership ownership;
   private final NodeName node;
   private final InstantSource clock;
 
   public BackupJobs(
-      SectionFile file, BackupRunner backups, Guests guests, NodeName node, InstantSource clock) {
+      SectionFile file,
+      BackupRunner backups,
+      Ownership ownership,
+      NodeName node,
+      InstantSource clock) {
     this.file = file;
     this.backups = backups;
-    this.guests = guests;
+    this.ownership = ownership;
     this.node = node;
     this.clock = clock;
   }
 
   /** Looks after them until interrupted. */
-  public void watch(Scheduler scheduler, Tasks tasks) {
+  public void schedule(Scheduler scheduler, Tasks tasks) {
     JobSchedule.watch(scheduler, "backup-jobs", now(), seen -> look(seen, tasks));
   }
 
@@ -56,7 +60,7 @@ public final class BackupJobs {
   public LocalDateTime look(LocalDateTime seen, Tasks tasks) {
     LocalDateTime now = now();
     // Without quorum /etc/pve may be gone, and its jobs with it.
-    if (!guests.ownership().isPresent()) {
+    if (!ownership.isPresent()) {
       return seen;
     }
     try {

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.Backups;
-import org.quorate.guest.vm.Guests;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -28,13 +28,21 @@ import org.quorate.storage.node.Storages;
 
 /** Saves guests of this node one after the other, and removes the backups that need not stay. */
 public final class BackupRunner {
+  /** Writes the backup archive of one guest of the driver's type. */
+  @FunctionalInterface
+  public interface Archiver {
+    VolumeId take(VmId vmid, Backups.Wish options, LocalDateTime time, Progress progress)
+        throws IOException, InterruptedException;
+  }
+
   /** Tells which guests the HA manager starts and stops. */
   @FunctionalInterface
   public interface Steered {
     boolean isSteered(VmId vmid) throws IOException;
   }
 
-  private final Guests guests;
+  private final GuestDriver driver;
+  private final Archiver archiver;
   private final Storages storages;
   private final NodeName node;
   private final Steered ha;
@@ -45,14 +53,15 @@ public final class BackupRunner {
 
   /** For a node without vzdump.conf. */
   public BackupRunner(
-      Guests guests,
+      GuestDriver driver,
+      Archiver archiver,
       Storages storages,
       NodeName node,
       Steered ha,
       Function<String, List<VmId>> pools,
       Supplier<String> cluster,
       InstantSource clock) {
-    this(guests, storages, node, ha, pools, cluster, clock, () -> BackupDefaults.NONE);
+    this(driver, archiver, storages, node, ha, pools, cluster, clock, () -> BackupDefaults.NONE);
   }
 
   /**
@@ -61,7 +70,8 @@ public final class BackupRunner {
    * @param cluster its name
    */
   public BackupRunner(
-      Guests guests,
+      GuestDriver driver,
+      Archiver archiver,
       Storages storages,
       NodeName node,
       Steered ha,
@@ -70,7 +80,8 @@ public final class BackupRunner {
       InstantSource clock,
       BackupDefaults.Source defaults) {
     this.defaults = defaults;
-    this.guests = guests;
+    this.driver = driver;
+    this.archiver = archiver;
     this.storages = storages;
     this.node = node;
     this.ha = ha;
@@ -95,7 +106,7 @@ public final class BackupRunner {
 
   /** Those guests that are on this node now. */
   public List<VmId> here(BackupRequest request) throws IOException {
-    List<VmId> all = new ArrayList<>(guests.driver().local());
+    List<VmId> all = new ArrayList<>(driver.local());
     if (!request.guests().isEmpty()) {
       all.retainAll(request.guests());
     } else if (!request.pool().isEmpty()) {
@@ -122,7 +133,7 @@ public final class BackupRunner {
     request.remarks().forEach(remark -> log.line("INFO: " + remark));
     int failed = 0;
     for (VmId vmid : chosen) {
-      log.line("INFO: Starting Backup of VM " + vmid + " (qemu)");
+      log.line("INFO: Starting Backup of VM " + vmid + " (" + driver.type().apiName() + ")");
       try {
         save(request, vmid, prunable, log);
         log.line("INFO: Finished Backup of VM " + vmid);
@@ -140,19 +151,19 @@ public final class BackupRunner {
       throws IOException, InterruptedException {
     Progress progress = new VzdumpProgress(log);
     DirectoryFiles files = target(request); // checked before a guest is shut down
-    boolean down = request.stopped() && guests.driver().running(vmid);
+    boolean down = request.stopped() && driver.running(vmid);
     if (down && ha.isSteered(vmid)) {
       log.warn("VM " + vmid + " is kept running by HA: it is saved while it runs");
       down = false;
     }
     if (down) {
-      guests.driver().shutdown(vmid, request.stopWait(), false, false, progress);
+      driver.shutdown(vmid, request.stopWait(), false, false, progress);
     }
     try {
       LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
       Backups.Wish how =
           new Backups.Wish(request.storage(), request.compression(), request.bytesPerSecond());
-      VolumeId made = guests.backups().take(vmid, how, now.withNano(0), progress);
+      VolumeId made = archiver.take(vmid, how, now.withNano(0), progress);
       files.note(made, request.notes(names(vmid)));
       if (request.kept()) {
         files.keep(made, true);
@@ -167,7 +178,7 @@ public final class BackupRunner {
       }
     } finally {
       if (down) {
-        guests.driver().start(vmid, StartOptions.DEFAULT, progress);
+        driver.start(vmid, StartOptions.DEFAULT, progress);
       }
     }
   }
@@ -177,20 +188,21 @@ public final class BackupRunner {
         "vmid",
         vmid.toString(),
         "guestname",
-        guests.config(vmid).get("name").orElse("VM " + vmid),
+        driver.option(vmid, "name").orElse("VM " + vmid),
         "node",
         node.value(),
         "cluster",
         cluster.get());
   }
 
-  private static List<StoredFile> backups(DirectoryFiles files, VmId vmid, Prunable prunable)
+  private List<StoredFile> backups(DirectoryFiles files, VmId vmid, Prunable prunable)
       throws IOException {
     List<StoredFile> own = new ArrayList<>();
     for (StoredFile file : files.list(Content.BACKUP)) {
       boolean named =
           BackupName.parse(file.id().name())
-              .filter(name -> name.type().equals("qemu") && name.vmid().equals(vmid))
+              .filter(
+                  name -> name.type().equals(driver.type().apiName()) && name.vmid().equals(vmid))
               .isPresent();
       if (named && prunable.test(file)) {
         own.add(file);

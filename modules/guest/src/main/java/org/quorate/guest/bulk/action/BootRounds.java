@@ -10,11 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.GuestDriver;
+import org.quorate.guest.Ownership;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.config.Startup;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.start.StartObstacle;
-import org.quorate.guest.vm.Guests;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -35,7 +35,8 @@ public final class BootRounds {
   private static final Duration HOOK_RETRY = Duration.ofMinutes(1);
 
   private final BulkActions node;
-  private final Guests guests;
+  private final GuestDriver driver;
+  private final Ownership ownership;
   private final BootQueue queue;
   private final Progress log;
   private final Consumer<String> clusterLog;
@@ -50,10 +51,12 @@ public final class BootRounds {
   /** When the start of each guest was last attempted. */
   private final Map<VmId, Long> triedNanos = new ConcurrentHashMap<>();
 
-  BootRounds(BulkActions node, Duration hold, Progress log, Consumer<String> clusterLog) {
+  BootRounds(
+      BulkActions node, BootQueue queue, Duration hold, Progress log, Consumer<String> clusterLog) {
     this.node = node;
-    this.guests = node.guests();
-    this.queue = guests.bootQueue();
+    this.driver = node.driver();
+    this.ownership = node.ownership();
+    this.queue = queue;
     this.log = log;
     this.clusterLog = clusterLog;
     holdEndNanos = System.nanoTime() + hold.toNanos();
@@ -74,11 +77,11 @@ public final class BootRounds {
   }
 
   void awaitQuorum() throws IOException, InterruptedException {
-    if (!guests.ownership().isPresent()) {
+    if (!ownership.isPresent()) {
       for (VmId vmid : queue.waiting().keySet()) {
         queue.put(vmid, "waiting for quorum");
       }
-      guests.ownership().await(log::line);
+      ownership.await(log::line);
     }
   }
 
@@ -87,14 +90,14 @@ public final class BootRounds {
     SortedMap<VmId, Startup> due = new TreeMap<>();
     for (VmId vmid : queue.waiting().keySet()) {
       try {
-        VmConfig config = guests.config(vmid);
-        if (node.isWanted(vmid, config, GuestSelection.ALL) && !guests.driver().running(vmid)) {
-          due.put(vmid, startup(vmid, config));
+        BootOptions options = BootOptions.read(driver, vmid);
+        if (node.isWanted(vmid, options, GuestSelection.ALL) && !driver.running(vmid)) {
+          due.put(vmid, startup(vmid, options));
         } else {
           queue.settle(vmid);
         }
       } catch (IOException | Refused | InvalidInput unreadable) {
-        if (guests.ownership().isPresent()) { // else /etc/pve is restarting
+        if (ownership.isPresent()) { // else /etc/pve is restarting
           log.warn("VM " + vmid + " is left out: " + unreadable.getMessage());
           queue.settle(vmid);
         }
@@ -103,9 +106,9 @@ public final class BootRounds {
     return due;
   }
 
-  private Startup startup(VmId vmid, VmConfig config) {
+  private Startup startup(VmId vmid, BootOptions options) {
     try {
-      return config.get("startup").map(Startup::parse).orElse(Startup.UNSAID);
+      return options.order();
     } catch (InvalidInput wrong) {
       if (logged.putIfAbsent(vmid, "") == null) {
         log.warn("VM " + vmid + ": " + wrong.getMessage());
@@ -124,7 +127,7 @@ public final class BootRounds {
         triedNanos.put(vmid, System.nanoTime());
         return start(vmid);
       } catch (IOException | RuntimeException failed) {
-        if (!guests.ownership().isPresent()) {
+        if (!ownership.isPresent()) {
           blocked.put(vmid, List.of());
         } else if (!isBlocked(vmid)) {
           throw failed;
@@ -140,12 +143,12 @@ public final class BootRounds {
 
   private boolean isHookDue(VmId vmid) throws IOException {
     Long last = triedNanos.get(vmid);
-    return guests.config(vmid).get("hookscript").isPresent()
+    return driver.option(vmid, "hookscript").isPresent()
         && (last == null || System.nanoTime() - last >= HOOK_RETRY.toNanos());
   }
 
   private boolean isBlocked(VmId vmid) throws IOException, InterruptedException {
-    List<StartObstacle> obstacles = guests.startCheck().of(vmid).obstacles();
+    List<StartObstacle> obstacles = driver.startObstacles(vmid);
     if (obstacles.isEmpty()) {
       return false;
     }
@@ -167,7 +170,7 @@ public final class BootRounds {
       }
       boolean awaited = holding && other.getValue().stream().allMatch(o -> o.kind().isTransient());
       // Its storage may have come up since its turn: then it goes first in the next round.
-      if (awaited || guests.startCheck().of(other.getKey()).obstacles().isEmpty()) {
+      if (awaited || driver.startObstacles(other.getKey()).isEmpty()) {
         note(vmid, "waiting to start: VM " + other.getKey() + " is before it in the start order");
         return true;
       }
@@ -194,7 +197,7 @@ public final class BootRounds {
     }
     node.requireNoHaObstacle(vmid);
     log.line("VM " + vmid + ": starting");
-    boolean started = guests.driver().startQueued(vmid, new GuestProgress(log, vmid));
+    boolean started = driver.startQueued(vmid, new GuestProgress(log, vmid));
     log.line("VM " + vmid + (started ? ": started" : ": somebody else started or stopped it"));
     return started;
   }

@@ -50,6 +50,7 @@ public final class BootStart {
   private static final Logger LOG = LoggerFactory.getLogger(BootStart.class);
 
   private final BulkActions guests;
+  private final BootQueue queue;
   private final Path mark;
   private final Path nodeConfig;
   private final boolean due;
@@ -65,13 +66,19 @@ public final class BootStart {
    * @param clusterLog is told once of each guest that cannot start yet
    */
   public BootStart(
-      BulkActions guests, Path run, Path locks, Path nodeConfig, Consumer<String> clusterLog)
+      BulkActions guests,
+      BootQueue queue,
+      Path run,
+      Path locks,
+      Path nodeConfig,
+      Consumer<String> clusterLog)
       throws IOException {
-    this(guests, run, locks, nodeConfig, clusterLog, HOLD);
+    this(guests, queue, run, locks, nodeConfig, clusterLog, HOLD);
   }
 
   public BootStart(
       BulkActions guests,
+      BootQueue queue,
       Path run,
       Path locks,
       Path nodeConfig,
@@ -81,6 +88,7 @@ public final class BootStart {
     this.clusterLog = clusterLog;
     this.hold = hold;
     this.guests = guests;
+    this.queue = queue;
     this.mark = run.resolve(MARK);
     this.nodeConfig = nodeConfig;
     if (!Files.exists(mark)) {
@@ -111,7 +119,8 @@ public final class BootStart {
             "boot-start",
             RETRY,
             () -> {
-              if (waits.incrementAndGet() >= WAITS_WITHOUT_QUORUM || guests.isQuorate()) {
+              if (waits.incrementAndGet() >= WAITS_WITHOUT_QUORUM
+                  || guests.ownership().isPresent()) {
                 waits.set(0);
                 if (guests.wasShutDown() || begun(tasks)) {
                   job.get().close();
@@ -123,7 +132,7 @@ public final class BootStart {
   /** A node that waits for quorum shows it by its task, if it has guests to start at all. */
   private boolean begun(Tasks tasks) {
     try {
-      boolean last = guests.isQuorate();
+      boolean last = guests.ownership().isPresent();
       if (guests.anyToStart()) {
         var unused = tasks.start("startall", "", UserId.ROOT, this::startAll);
         return true;
@@ -143,7 +152,7 @@ public final class BootStart {
     try {
       if (!ReadLimit.DEFAULT.readString(mark).equals(QUEUED)) {
         enqueue(); // so that the guests show what they wait for
-        new BootRounds(guests, hold, log, clusterLog).awaitQuorum();
+        new BootRounds(guests, queue, hold, log, clusterLog).awaitQuorum();
         enqueue(); // only now are the files known to be the cluster's
         Duration delay = delay();
         if (delay.isPositive()) {
@@ -153,7 +162,7 @@ public final class BootStart {
         Files.writeString(mark, QUEUED);
       }
       if (!guests.wasShutDown()) {
-        new BootRounds(guests, hold, log, clusterLog).run();
+        new BootRounds(guests, queue, hold, log, clusterLog).run();
       }
     } finally {
       guests.starting().remove(Thread.currentThread());
@@ -162,16 +171,16 @@ public final class BootStart {
   }
 
   private void enqueue() throws IOException {
-    for (VmId vmid : guests.guests().driver().local()) {
+    for (VmId vmid : guests.driver().local()) {
       if (isWanted(vmid)) {
-        guests.guests().bootQueue().put(vmid, BootRounds.QUEUED);
+        queue.put(vmid, BootRounds.QUEUED);
       }
     }
   }
 
   private boolean isWanted(VmId vmid) {
     try {
-      return guests.isWanted(vmid, guests.guests().config(vmid), GuestSelection.ALL);
+      return guests.isWanted(vmid, BootOptions.read(guests.driver(), vmid), GuestSelection.ALL);
     } catch (IOException | Refused | InvalidInput unreadable) {
       return true; // its turn tells what is wrong with it
     }
@@ -179,7 +188,7 @@ public final class BootStart {
 
   private void finish() throws IOException {
     Files.writeString(mark, DONE);
-    BootQueue queue = guests.guests().bootQueue();
+
     for (VmId vmid : queue.waiting().keySet()) {
       queue.settle(vmid);
     }

@@ -7,12 +7,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.quorate.guest.GuestDriver;
+import org.quorate.guest.Ownership;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.bulk.Turns;
 import org.quorate.guest.config.Startup;
-import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.vm.Guests;
-import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -32,7 +31,9 @@ public final class BulkActions {
 
   private static final long POLL_MS = 50;
 
-  private final Guests guests;
+  private final GuestDriver driver;
+  private final EvacuationDriver migrations;
+  private final Ownership ownership;
   private final HaControl ha;
   private final Supplier<String> datacenter;
 
@@ -45,24 +46,31 @@ public final class BulkActions {
   /**
    * @param datacenter the text of datacenter.cfg
    */
-  public BulkActions(Guests guests, HaControl ha, Supplier<String> datacenter) {
+  public BulkActions(
+      GuestDriver driver,
+      EvacuationDriver migrations,
+      Ownership ownership,
+      HaControl ha,
+      Supplier<String> datacenter) {
 
-    this.guests = guests;
+    this.driver = driver;
+    this.migrations = migrations;
+    this.ownership = ownership;
     this.ha = ha;
     this.datacenter = datacenter;
   }
 
-  public Guests guests() {
-    return guests;
+  GuestDriver driver() {
+    return driver;
+  }
+
+  Ownership ownership() {
+    return ownership;
   }
 
   /** Refuses a start that would have to wait for quorum. */
   public void requireQuorum() {
-    guests.ownership().requireQuorumToStart();
-  }
-
-  boolean isQuorate() {
-    return guests.ownership().isPresent();
+    ownership.requireQuorumToStart();
   }
 
   /** Whether all guests were shut down since this daemon began. */
@@ -72,9 +80,9 @@ public final class BulkActions {
 
   /** Whether any guest would be started now. */
   boolean anyToStart() throws IOException {
-    for (VmId vmid : guests.driver().local()) {
+    for (VmId vmid : driver.local()) {
       try {
-        if (isWanted(vmid, guests.config(vmid), GuestSelection.ALL)) {
+        if (isWanted(vmid, BootOptions.read(driver, vmid), GuestSelection.ALL)) {
           return true;
         }
       } catch (IOException | Refused | InvalidInput unreadable) {
@@ -84,15 +92,15 @@ public final class BulkActions {
     return false;
   }
 
-  boolean isWanted(VmId vmid, VmConfig config, GuestSelection selection) throws IOException {
+  boolean isWanted(VmId vmid, BootOptions options, GuestSelection selection) throws IOException {
     return selection.has(vmid)
-        && (selection.anyway() || config.isOn("onboot"))
-        && !config.isTemplate()
+        && (selection.anyway() || options.onboot())
+        && !options.template()
         && !(selection.everything() && ha.controls(service(vmid)));
   }
 
-  static ServiceId service(VmId vmid) {
-    return GuestType.VM.service(vmid);
+  private ServiceId service(VmId vmid) {
+    return driver.type().service(vmid);
   }
 
   /** Starts guests by their order; waits for quorum as long as it takes. */
@@ -100,17 +108,17 @@ public final class BulkActions {
       throws IOException, InterruptedException {
     starting.add(Thread.currentThread());
     try {
-      guests.ownership().await(log::line);
+      ownership.await(log::line);
 
       SortedMap<VmId, Startup> wanted = new TreeMap<>();
       selection.named().stream()
           .filter(vmid -> !isHere(vmid))
           .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
-      for (VmId vmid : guests.driver().local()) {
+      for (VmId vmid : driver.local()) {
         try {
-          VmConfig config = guests.config(vmid);
-          if (isWanted(vmid, config, selection) && !isRunning(vmid, selection, log)) {
-            wanted.put(vmid, startup(vmid, config, log));
+          BootOptions options = BootOptions.read(driver, vmid);
+          if (isWanted(vmid, options, selection) && !isRunning(vmid, selection, log)) {
+            wanted.put(vmid, startup(vmid, options, log));
           }
         } catch (IOException | Refused | InvalidInput unreadable) {
           log.warn("VM " + vmid + " is left out: " + unreadable.getMessage());
@@ -124,14 +132,14 @@ public final class BulkActions {
 
   private boolean isHere(VmId vmid) {
     try {
-      return guests.driver().local().contains(vmid);
+      return driver.local().contains(vmid);
     } catch (IOException unreadable) {
       return true; // what follows says so
     }
   }
 
   private boolean isRunning(VmId vmid, GuestSelection selection, Progress log) throws IOException {
-    boolean running = guests.driver().running(vmid);
+    boolean running = driver.running(vmid);
     if (running && !selection.everything()) {
       log.line("VM " + vmid + " already running");
     }
@@ -139,9 +147,9 @@ public final class BulkActions {
   }
 
   /** What is wrong in one guest's option is told, and it goes as if nothing was said. */
-  private static Startup startup(VmId vmid, VmConfig config, Progress log) {
+  private static Startup startup(VmId vmid, BootOptions options, Progress log) {
     try {
-      return config.get("startup").map(Startup::parse).orElse(Startup.UNSAID);
+      return options.order();
     } catch (InvalidInput wrong) {
       log.warn("VM " + vmid + ": " + wrong.getMessage());
       return Startup.UNSAID;
@@ -156,7 +164,7 @@ public final class BulkActions {
   public void migrateAll(
       GuestSelection selection, Optional<NodeName> target, boolean copies, Progress log)
       throws IOException, InterruptedException {
-    new NodeEvacuation(guests, ha, datacenter, copies)
+    new NodeEvacuation(driver, migrations, ha, copies)
         .run(selection, target, workers(selection), log);
   }
 
@@ -204,12 +212,12 @@ public final class BulkActions {
   /** After a power loss nodes come and go: what was refused for that is tried again. */
   private void startWithQuorum(VmId vmid, Progress log) throws IOException, InterruptedException {
     while (true) {
-      guests.ownership().await(log::line);
+      ownership.await(log::line);
       try {
-        guests.driver().start(vmid, StartOptions.DEFAULT, new GuestProgress(log, vmid));
+        driver.start(vmid, StartOptions.DEFAULT, new GuestProgress(log, vmid));
         return;
       } catch (Refused refused) {
-        if (guests.ownership().isPresent()) {
+        if (ownership.isPresent()) {
           throw refused;
         }
       }
@@ -220,7 +228,7 @@ public final class BulkActions {
   private SortedMap<VmId, Startup> running(GuestSelection selection, Progress log)
       throws IOException {
     SortedMap<VmId, Startup> running = new TreeMap<>();
-    for (VmId vmid : guests.driver().runningHere()) {
+    for (VmId vmid : driver.runningHere()) {
       if (selection.has(vmid) && !(selection.everything() && isLeftToHa(vmid, log))) {
         running.put(vmid, startupOf(vmid, log));
       }
@@ -250,7 +258,7 @@ public final class BulkActions {
       throws IOException, InterruptedException {
     endStarts();
     SortedMap<VmId, Startup> running = new TreeMap<>();
-    for (VmId vmid : guests.driver().runningHere()) {
+    for (VmId vmid : driver.runningHere()) {
       if (selection.has(vmid)) {
         running.put(vmid, startupOf(vmid, log));
       }
@@ -259,7 +267,7 @@ public final class BulkActions {
         Turns.toShutDown(running, workers(selection)),
         vmid -> {
           int limit = running.getOrDefault(vmid, Startup.UNSAID).downSeconds().orElse(seconds);
-          return attempt(vmid, log, new GuestShutdown(guests, vmid, limit, true, log)::press);
+          return attempt(vmid, log, new GuestShutdown(driver, vmid, limit, true, log)::run);
         },
         log);
   }
@@ -281,14 +289,14 @@ public final class BulkActions {
                 log,
                 () -> {
                   if (!toDisk) {
-                    guests.machines().pause(vmid, true, false);
+                    driver.pause(vmid);
                     log.line("VM " + vmid + ": its processors are stopped");
                     return;
                   }
                   if (ha.controls(service(vmid))) {
                     throw new Refused("HA would start it again: 'ha-manager set' its state first");
                   }
-                  guests.driver().hibernate(vmid, storage, new GuestProgress(log, vmid));
+                  driver.hibernate(vmid, storage, new GuestProgress(log, vmid));
                   log.line("VM " + vmid + ": suspended to disk");
                 }),
         log);
@@ -323,7 +331,7 @@ public final class BulkActions {
 
   private Startup startupOf(VmId vmid, Progress log) {
     try {
-      return startup(vmid, guests.config(vmid), log);
+      return startup(vmid, BootOptions.read(driver, vmid), log);
     } catch (IOException | Refused | InvalidInput unreadable) {
       log.warn("VM " + vmid + ": its order is not known: " + unreadable.getMessage());
       return Startup.UNSAID;
@@ -347,7 +355,7 @@ public final class BulkActions {
             ha.stop(service(vmid), limit);
             log.line("VM " + vmid + ": HA is asked to stop it");
           } else {
-            new GuestShutdown(guests, vmid, limit, force, log).press();
+            new GuestShutdown(driver, vmid, limit, force, log).run();
           }
         });
   }

@@ -2,23 +2,23 @@ package org.quorate.guest.bulk.action;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.quorate.guest.vm.Guests;
+import org.quorate.guest.GuestDriver;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** One guest is shut down because its host ends: what else is done with it has to give way. */
-record GuestShutdown(Guests guests, VmId vmid, int seconds, boolean force, Progress log) {
+record GuestShutdown(GuestDriver driver, VmId vmid, int seconds, boolean force, Progress log) {
   private static final Duration RETRY = Duration.ofMillis(200);
 
-  void press() throws IOException, InterruptedException {
+  void run() throws IOException, InterruptedException {
     log.line("VM " + vmid + ": power button pressed, it has " + seconds + " s");
     long began = System.nanoTime();
     Duration left = Duration.ofSeconds(seconds);
     boolean orderly;
     while (true) {
       try {
-        orderly = guests.driver().shutdown(vmid, left, force, true, new GuestProgress(log, vmid));
+        orderly = driver.shutdown(vmid, left, force, true, new GuestProgress(log, vmid));
         break;
       } catch (Refused busy) {
         // Another operation is at work on it. That may end in time, or the guest may move away.
@@ -26,7 +26,7 @@ record GuestShutdown(Guests guests, VmId vmid, int seconds, boolean force, Progr
         if (left.isNegative()) {
           throw busy;
         }
-        if (!guests.driver().running(vmid)) {
+        if (!driver.running(vmid)) {
           log.line("VM " + vmid + " no longer runs on this node");
           return;
         }
