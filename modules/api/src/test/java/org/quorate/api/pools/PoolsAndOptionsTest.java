@@ -61,13 +61,13 @@ class PoolsAndOptionsTest {
   @Test
   void aGuestIsInOnePoolAndAPoolIsDeletedWhenItIsEmpty() throws IOException {
     call(Verb.POST, "/pools", "poolid", "web", "comment", "shop: front");
-    call(Verb.POST, "/pools", "poolid", "modules/web/test");
+    call(Verb.POST, "/pools", "poolid", "web/test");
     call(Verb.PUT, "/pools/web", "vms", "100,101", "storage", "shared");
     assertThat(Files.readString(etcPve.resolve("user.cfg")))
-        .isEqualTo("pool:web:shop%3A front:100,101:shared:\npool:modules/web/test::::\n");
-    assertThatThrownBy(() -> call(Verb.PUT, "/pools", "poolid", "modules/web/test", "vms", "100"))
+        .isEqualTo("pool:web:shop%3A front:100,101:shared:\npool:web/test::::\n");
+    assertThatThrownBy(() -> call(Verb.PUT, "/pools", "poolid", "web/test", "vms", "100"))
         .hasMessageContaining("in pool 'web'");
-    call(Verb.PUT, "/pools", "poolid", "modules/web/test", "vms", "100", "allow-move", "1");
+    call(Verb.PUT, "/pools", "poolid", "web/test", "vms", "100", "allow-move", "1");
     assertThat(call(Verb.GET, "/pools/web", "type", "qemu"))
         .isEqualTo(
             Map.of(
@@ -79,8 +79,8 @@ class PoolsAndOptionsTest {
                 List.of(Map.of("type", "qemu", "vmid", 101))));
     assertThat(call(Verb.GET, "/pools")).asInstanceOf(InstanceOfAssertFactories.LIST).hasSize(2);
     assertThatThrownBy(() -> call(Verb.DELETE, "/pools/web")).hasMessageContaining("not empty");
-    call(Verb.PUT, "/pools", "poolid", "modules/web/test", "vms", "100", "delete", "1");
-    call(Verb.DELETE, "/pools", "poolid", "modules/web/test");
+    call(Verb.PUT, "/pools", "poolid", "web/test", "vms", "100", "delete", "1");
+    call(Verb.DELETE, "/pools", "poolid", "web/test");
     assertThatThrownBy(() -> call(Verb.POST, "/pools", "poolid", "nosuch/one"))
         .hasMessageContaining("'nosuch' does not exist");
   }
