@@ -19,6 +19,10 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>corosync</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>api</artifactId>
     </dependency>
     <dependency>
