@@ -3,6 +3,7 @@ package org.quorate.ceph;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.quorate.model.Progress;
 
 /** Waits a while for what comes by itself some seconds after a change of the cluster. */
 final class ConvergenceWait {

@@ -3,6 +3,7 @@ package org.quorate.ceph;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
+import org.quorate.model.Progress;
 import org.quorate.model.config.Sites;
 import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;

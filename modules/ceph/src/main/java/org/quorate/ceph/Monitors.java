@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;

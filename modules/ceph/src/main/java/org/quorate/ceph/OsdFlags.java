@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.quorate.model.Progress;
 
 /** The cluster-wide OSD flags, such as {@code noout}. */
 public final class OsdFlags {

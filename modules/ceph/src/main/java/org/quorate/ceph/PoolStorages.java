@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
 import org.quorate.storage.config.StorageFile;

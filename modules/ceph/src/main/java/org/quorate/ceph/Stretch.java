@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.quorate.ceph.StretchState.Monitor;
 import org.quorate.ceph.StretchState.Osd;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.config.Sites;
 
 /**

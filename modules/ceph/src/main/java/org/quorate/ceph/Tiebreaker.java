@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.io.ReadLimit;

@@ -80,7 +80,11 @@ class ErasurePoolsTest {
   @Test
   void dataIsInPartsAndWhatDisksAreThereInCopies() throws IOException {
     erasure.create(
-        "big", Code.parse("k=2,m=2,device-class=hdd"), Map.of("pg_num", "16"), "rbd", log::add);
+        "big",
+        Code.parse("k=2,m=2,device-class=hdd"),
+        Map.of("pg_num", "16"),
+        "rbd",
+        new ProgressLines(log::add));
     assertThat(called)
         .contains(
             "osd pool create big-metadata 32 32 replicated replicated_rule --size 3",
@@ -91,7 +95,7 @@ class ErasurePoolsTest {
         .endsWith("osd pool application enable big-data rbd");
     pools = "[{\"pool_name\":\"big-data\",\"type\":3,\"erasure_code_profile\":\"big-data\"}]";
     called.clear();
-    new Pools(place).destroy("big-data", false, false, log::add);
+    new Pools(place).destroy("big-data", false, false, new ProgressLines(log::add));
     assertThat(called).singleElement().asString().startsWith("osd pool delete big-data");
   }
 
@@ -99,7 +103,9 @@ class ErasurePoolsTest {
   void whatFailsLeavesNothing() {
     broken = "erasure big-data";
     assertThatThrownBy(
-            () -> erasure.create("big", Code.parse("k=2,m=1"), Map.of(), "rbd", log::add))
+            () ->
+                erasure.create(
+                    "big", Code.parse("k=2,m=1"), Map.of(), "rbd", new ProgressLines(log::add)))
         .hasMessageContaining("too many PGs");
     assertThat(called)
         .endsWith(
@@ -111,7 +117,9 @@ class ErasurePoolsTest {
   @Test
   void whatCannotBeIsRefusedBeforeAnythingIsMade() {
     assertThatThrownBy(
-            () -> erasure.create("big", Code.parse("k=4,m=2"), Map.of(), "rbd", log::add))
+            () ->
+                erasure.create(
+                    "big", Code.parse("k=4,m=2"), Map.of(), "rbd", new ProgressLines(log::add)))
         .isInstanceOf(InvalidInput.class)
         .hasMessageStartingWith("k=4,m=2 needs OSDs on 6 hosts, found 4");
     for (String wrong : List.of("", "k=1,m=1", "k=2", "k=2,m=x", "k=2,m=1,n=1", "profile=a b")) {

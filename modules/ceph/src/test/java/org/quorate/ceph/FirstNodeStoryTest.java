@@ -14,11 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
 
 /** A node begins a Ceph, with programs that answer as Ceph 16 does and write what it writes. */
 class FirstNodeStoryTest {
-  private static final Progress SILENT = text -> {};
+  private static final Progress SILENT = Progress.SILENT;
 
   @TempDir Path dir;
   private final List<String> called = new ArrayList<>();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.storage.block.ProgramRunner;
 
 /** A real Ceph gets real disks, by LVM, and gives them back; bin/test-osd runs it. */
@@ -29,7 +30,7 @@ final class OsdOfADisk {
             Path.of("/"),
             new ConfigOfAFile(etcPve.resolve("ceph.conf")),
             ProgramRunner.REAL);
-    Progress progress = System.out::println;
+    Progress progress = new ProgressLines(System.out::println);
     new CephSetup(place).begin(new CephSetup.Wish(Optional.empty(), Optional.empty(), true, 1, 1));
     new Monitors(place).create("node1", Optional.of("127.0.0.1"), progress);
     Osds osds = new Osds(place);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.testing.Suite;
 
@@ -37,7 +38,7 @@ class PoolContentTest {
                 etcPve,
                 new ConfigOfAFile(config),
                 ProgramRunner.REAL))
-        .destroy(pool, false, line -> {});
+        .destroy(pool, false, Progress.SILENT);
   }
 
   private void isRefused(String pool, String content) {

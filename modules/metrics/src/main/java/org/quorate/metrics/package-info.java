@@ -1,2 +1,3 @@
 /** Metric history and export to metric servers. */
+@org.jspecify.annotations.NullMarked
 package org.quorate.metrics;

@@ -45,26 +45,26 @@ final class CephDaemonMethods {
                 .build(),
             "cephcreatemon",
             (call, id) ->
-                log -> new Monitors(place).create(id, call.optional("mon-address"), log::line)));
+                log -> new Monitors(place).create(id, call.optional("mon-address"), log)));
     methods.add(
         destroy(
             "mon/{monid}",
             "Remove a node's monitor.",
             "cephdestroymon",
-            (call, id) -> log -> new Monitors(place).destroy(id, log::line)));
+            (call, id) -> log -> new Monitors(place).destroy(id, log)));
     methods.add(
         create(
             "mgr/{id}",
             "Make a manager on a node.",
             Parameters.none(),
             "cephcreatemgr",
-            (call, id) -> log -> new Daemons(place).create(DaemonType.MANAGER, id, log::line)));
+            (call, id) -> log -> new Daemons(place).create(DaemonType.MANAGER, id, log)));
     methods.add(
         destroy(
             "mgr/{id}",
             "Remove a node's manager.",
             "cephdestroymgr",
-            (call, id) -> log -> new Daemons(place).destroy(DaemonType.MANAGER, id, log::line)));
+            (call, id) -> log -> new Daemons(place).destroy(DaemonType.MANAGER, id, log)));
     methods.add(
         create(
             "mds/{name}",
@@ -78,9 +78,9 @@ final class CephDaemonMethods {
             "cephcreatemds",
             (call, id) ->
                 log -> {
-                  new Daemons(place).create(DaemonType.METADATA, id, log::line);
+                  new Daemons(place).create(DaemonType.METADATA, id, log);
                   if (call.flag("hotstandby", false)) {
-                    new FileSystems(place).followClosely(log::line);
+                    new FileSystems(place).followClosely(log);
                   }
                 }));
     methods.add(
@@ -88,7 +88,7 @@ final class CephDaemonMethods {
             "mds/{name}",
             "Remove a node's metadata server.",
             "cephdestroymds",
-            (call, id) -> log -> new Daemons(place).destroy(DaemonType.METADATA, id, log::line)));
+            (call, id) -> log -> new Daemons(place).destroy(DaemonType.METADATA, id, log)));
     return methods;
   }
 

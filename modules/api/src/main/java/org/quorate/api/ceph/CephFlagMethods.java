@@ -70,7 +70,7 @@ final class CephFlagMethods {
         .filter(FLAGS::containsKey)
         .forEach(flag -> wanted.put(flag, call.flag(flag, false)));
     return call.tasks()
-        .start("cephsetflags", "", call.user(), log -> flags.changeAll(wanted, log::line))
+        .start("cephsetflags", "", call.user(), log -> flags.changeAll(wanted, log))
         .toString();
   }
 

@@ -198,7 +198,7 @@ public final class CephMethods implements MethodSet {
                     "cephinstall",
                     "",
                     call.user(),
-                    log -> CephPackages.install(place, call.optional("version"), log::line))
+                    log -> CephPackages.install(place, call.optional("version"), log))
                 .toString());
   }
 
@@ -218,7 +218,7 @@ public final class CephMethods implements MethodSet {
                     "cephpurge",
                     "",
                     call.user(),
-                    log -> new CephSetup(place).purge(call.flag("logs", false), log::line))
+                    log -> new CephSetup(place).purge(call.flag("logs", false), log))
                 .toString());
   }
 
@@ -248,7 +248,7 @@ public final class CephMethods implements MethodSet {
                                 verb,
                                 call.optional("service").orElse("ceph.target"),
                                 call.all().containsKey("force") && call.flag("force", false),
-                                log::line))
+                                log))
                 .toString());
   }
 }

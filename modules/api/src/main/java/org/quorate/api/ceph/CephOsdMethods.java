@@ -90,7 +90,7 @@ final class CephOsdMethods {
                       "cephdestroyosd",
                       "osd." + id,
                       call.user(),
-                      log -> new Osds(place).destroy(id, cleanup, log::line))
+                      log -> new Osds(place).destroy(id, cleanup, log))
                   .toString();
             }));
     methods.add(
@@ -150,7 +150,7 @@ final class CephOsdMethods {
             call.integer("osds-per-device", 1));
     String disk = wish.device().replaceFirst("^/dev/", "").replaceAll("[^A-Za-z0-9_.-]", "_");
     return call.tasks()
-        .start("cephcreateosd", disk, call.user(), log -> new Osds(place).create(wish, log::line))
+        .start("cephcreateosd", disk, call.user(), log -> new Osds(place).create(wish, log))
         .toString();
   }
 }

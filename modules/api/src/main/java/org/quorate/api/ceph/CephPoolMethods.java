@@ -19,9 +19,9 @@ import org.quorate.ceph.CephNode;
 import org.quorate.ceph.ErasurePools;
 import org.quorate.ceph.PoolStorages;
 import org.quorate.ceph.Pools;
-import org.quorate.ceph.Progress;
 import org.quorate.ceph.status.PoolStatus;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.storage.config.StorageFile;
 
 /** Pools and CephFS. */
@@ -179,7 +179,7 @@ final class CephPoolMethods {
 
   private static Object task(Call call, String type, String name, Work work) {
     String id = name.replaceAll("[^A-Za-z0-9_.+-]", "_");
-    return call.tasks().start(type, id, call.user(), log -> work.run(log::line)).toString();
+    return call.tasks().start(type, id, call.user(), log -> work.run(log)).toString();
   }
 
   /** What was given for the pool itself. */

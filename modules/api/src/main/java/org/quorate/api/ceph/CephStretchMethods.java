@@ -42,8 +42,7 @@ final class CephStretchMethods {
             MAY_CHANGE,
             call ->
                 call.tasks()
-                    .start(
-                        "cephstretch", "", call.user(), log -> new Stretch(place).enable(log::line))
+                    .start("cephstretch", "", call.user(), log -> new Stretch(place).enable(log))
                     .toString()),
         new Method(
             Verb.POST,
@@ -72,7 +71,7 @@ final class CephStretchMethods {
       return Map.of("paste", witness.command(place));
     }
     return call.tasks()
-        .start("cephtiebreaker", "", call.user(), log -> witness.make(place, log::line))
+        .start("cephtiebreaker", "", call.user(), log -> witness.make(place, log))
         .toString();
   }
 }

@@ -9,6 +9,7 @@ import org.quorate.api.Verb;
 import org.quorate.model.kernel.FileSystemSpace;
 import org.quorate.model.tree.FileReserve;
 import org.quorate.model.tree.Tree;
+import org.quorate.model.tree.TreeReserve;
 
 /** Applies {@link FileReserve} and {@link TreeReserve} to every method that changes something. */
 public final class ReserveQuotas implements Quotas {
@@ -52,7 +53,7 @@ public final class ReserveQuotas implements Quotas {
   }
 
   private @Nullable Object withFreeSpace(Method method, Call call) throws Exception {
-    if (TreeReserve.applies(method, call)) {
+    if (GrowingCalls.includes(method, call)) {
       TreeReserve.require(meter.read());
       // A new guest joins its pool last, when a refusal would leave it without an owner.
       if (call.optional("pool").isPresent()) {

@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -16,28 +13,31 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
+import org.quorate.guest.importing.VolumeCopy;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
-import org.quorate.storage.Content;
-import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.OvaArchive;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeUses;
-import org.quorate.storage.transfer.FileTransfers;
 
 /** Volumes that are copied, and what guests of other products are made of. */
 public final class ImportMethods implements MethodSet {
   private final Storages storages;
   private final Guests guests;
-  private final VolumeUses uses;
+  private final VolumeCopy copies;
 
   public ImportMethods(Storages storages, Guests guests, VolumeUses uses) {
     this.storages = storages;
     this.guests = guests;
-    this.uses = uses;
+    this.copies =
+        new VolumeCopy(
+            storages,
+            guests.imports(),
+            uses,
+            vmid -> guests.driver().local().contains(vmid) && !guests.driver().running(vmid));
   }
 
   @Override
@@ -76,43 +76,14 @@ public final class ImportMethods implements MethodSet {
       throw ApiException.parameter(
           "target_node", "Volumes go to other nodes on shared storages, or with their guest.");
     }
-    Optional<Content> content = DirectoryLayout.content(from);
-    if (!content.equals(DirectoryLayout.content(to))) {
-      throw ApiException.parameter("target", "It is another kind of volume than '" + from + "'.");
-    }
-    if (content.isEmpty()) {
-      requireIdle(from);
-    } else if (storages.files(to.storage()).find(to).isPresent()) {
-      throw ApiException.failed("volume '" + to + "' exists already");
-    }
+    copies.check(from, to);
     return call.tasks()
         .start(
             "imgcopy",
             from.owner().map(VmId::toString).orElse(""),
             call.user(),
-            log -> {
-              if (content.isPresent()) {
-                new FileTransfers(storages).copyFile(from, content.get(), to, log);
-              } else {
-                guests.imports().copy(from, to, log);
-              }
-            })
+            log -> copies.copy(from, to, log))
         .toString();
-  }
-
-  /** Nobody may write while it is copied; what happens on other nodes is not seen from here. */
-  private void requireIdle(VolumeId disk) throws IOException {
-    SortedSet<VmId> users = new TreeSet<>();
-    uses.user(disk).ifPresent(users::add);
-    if (!disk.isBase()) { // linked clones only read their base
-      storages.usage().of(disk).forEach(reference -> users.add(reference.guest()));
-    }
-    for (VmId user : users) {
-      if (!guests.driver().local().contains(user) || guests.driver().running(user)) {
-        throw ApiException.failed(
-            "'" + disk + "' is in use by VM " + user + ": shut it down, or clone it whole");
-      }
-    }
   }
 
   /** What {@code import-from} calls an image of the descriptor or archive. */

@@ -1,0 +1,42 @@
+package org.quorate.model.tree;
+
+import org.quorate.model.Refused;
+import org.quorate.model.kernel.FileSystemSpace;
+
+/**
+ * Keeps the last quarter of /etc/pve from guest configurations: HA must always be able to write.
+ */
+public final class TreeReserve {
+  /** A quarter of the cluster file system's 128 MiB. */
+  private static final long RESERVED_BYTES = 32L << 20;
+
+  /** A quarter of its 262,144 files and directories. */
+  private static final long RESERVED_FILES = 64L << 10;
+
+  private TreeReserve() {}
+
+  /**
+   * Refuses when only the reserve is left.
+   *
+   * @throws Refused naming what is used up
+   */
+  public static void require(FileSystemSpace space) {
+    if (space.freeBytes() < RESERVED_BYTES) {
+      throw full(
+          "%d of its %d MiB"
+              .formatted((space.bytes() - space.freeBytes()) >> 20, space.bytes() >> 20));
+    }
+    // Some file systems report no number of files.
+    if (space.files() > 0 && space.freeFiles() < RESERVED_FILES) {
+      throw full("%d of its %d files".formatted(space.files() - space.freeFiles(), space.files()));
+    }
+  }
+
+  private static Refused full(String used) {
+    return new Refused(
+        "cannot create or extend a guest configuration: /etc/pve uses "
+            + used
+            + ", and the rest is reserved for root@pam and HA. Delete unused guests, snapshots or"
+            + " long options.");
+  }
+}
