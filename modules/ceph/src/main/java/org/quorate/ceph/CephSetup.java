@@ -30,7 +30,7 @@ public final class CephSetup {
    * @param size how many copies of each object there are
    * @param minSize with fewer nothing is written
    */
-  public record Wish(
+  public record Options(
       Optional<String> network,
       Optional<String> clusterNetwork,
       boolean authenticated,
@@ -38,7 +38,7 @@ public final class CephSetup {
       int minSize) {}
 
   /** Writes the shared {@code ceph.conf}; one that is there keeps what it says. */
-  public void begin(Wish wish) throws IOException {
+  public void begin(Options wish) throws IOException {
     place.requireInstalled();
     if (wish.minSize() > wish.size()) {
       throw new InvalidInput("min_size " + wish.minSize() + " is greater than size " + wish.size());
@@ -56,7 +56,7 @@ public final class CephSetup {
     link();
   }
 
-  private static CephConfig fresh(CephConfig before, Wish wish) {
+  private static CephConfig fresh(CephConfig before, Options wish) {
     String login = wish.authenticated() ? "cephx" : "none";
     CephConfig config =
         before

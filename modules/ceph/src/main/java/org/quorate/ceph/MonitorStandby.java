@@ -33,7 +33,7 @@ final class MonitorStandby {
    * @param decides whether it is in the quorum of monitors
    * @param bothSites whether that has some of both sites
    */
-  record Seen(boolean decides, boolean bothSites) {}
+  record Observation(boolean decides, boolean bothSites) {}
 
   /** Looks in a row that found the same; {@link #step} counts and resets them. */
   private int alone;
@@ -43,7 +43,7 @@ final class MonitorStandby {
   /**
    * @param status of {@code mon_status}; empty when Ceph does not know of sites
    */
-  static Optional<Seen> read(JsonNode status) {
+  static Optional<Observation> read(JsonNode status) {
     JsonNode map = status.path("monmap");
     if (!map.path("stretch_mode").asBoolean(false)) {
       return Optional.empty();
@@ -63,7 +63,7 @@ final class MonitorStandby {
         sites.add(site);
       }
     }
-    return Optional.of(new Seen(quorum.contains(own), sites.size() > 1));
+    return Optional.of(new Observation(quorum.contains(own), sites.size() > 1));
   }
 
   /**
@@ -73,7 +73,7 @@ final class MonitorStandby {
    * @param stands whether the monitor was stopped by this
    * @param seen empty for a monitor that does not answer, or not of two sites
    */
-  Act step(boolean quorate, boolean stands, Optional<Seen> seen) {
+  Act step(boolean quorate, boolean stands, Optional<Observation> seen) {
     if (stands) {
       stopped = quorate ? stopped + 1 : 0;
       alone = 0;

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.quorate.ceph.MonitorStandby.Seen;
+import org.quorate.ceph.MonitorStandby.Observation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -73,7 +73,7 @@ public final class MonitorStandbyService implements AutoCloseable {
     Path mark = marks.resolve("ceph-mon-" + id + ".stopped");
     boolean stopped = Files.exists(mark);
     MonitorStandby state = known.computeIfAbsent(id, same -> new MonitorStandby());
-    Optional<Seen> seen = stopped ? Optional.empty() : seen(id);
+    Optional<Observation> seen = stopped ? Optional.empty() : seen(id);
     switch (state.step(quorum.here(), stopped, seen)) {
       case NONE -> {}
       case STOP -> {
@@ -92,7 +92,7 @@ public final class MonitorStandbyService implements AutoCloseable {
     }
   }
 
-  private Optional<Seen> seen(String id) {
+  private Optional<Observation> seen(String id) {
     Path socket = place.root().resolve("run/ceph/ceph-mon." + id + ".asok");
     try {
       return MonitorStandby.read(JsonMapper.shared().readTree(ask(socket)));

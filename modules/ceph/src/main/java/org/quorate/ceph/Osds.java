@@ -46,7 +46,7 @@ public final class Osds {
    * @param deviceClass hdd, ssd, …; empty for what Ceph sees
    * @param count how many OSDs share the device
    */
-  public record Wish(
+  public record Options(
       String device,
       Optional<String> database,
       Optional<String> log,
@@ -57,7 +57,7 @@ public final class Osds {
       int count) {}
 
   /** Makes an OSD of a disk that holds nothing. */
-  public void create(Wish wish, Progress progress) throws IOException {
+  public void create(Options wish, Progress progress) throws IOException {
     if (wish.count() > 1 && (wish.database().isPresent() || wish.log().isPresent())) {
       throw new InvalidInput(
           "OSDs that share a disk keep their DB and WAL on it: omit 'db_dev' and 'wal_dev'");
@@ -88,7 +88,7 @@ public final class Osds {
     return real;
   }
 
-  private void onDisk(Wish wish, Path device, Progress progress) throws IOException {
+  private void onDisk(Options wish, Path device, Progress progress) throws IOException {
     if (!Files.exists(place.root().resolve("dev/mapper/control"))) {
       throw new InvalidInput(
           "this kernel has no device mapper, which 'ceph-volume' needs for '"
@@ -133,7 +133,7 @@ public final class Osds {
     }
   }
 
-  private void onFile(Wish wish, Path file, Progress progress) throws IOException {
+  private void onFile(Options wish, Path file, Progress progress) throws IOException {
     requireEmpty(file, SMALLEST_BYTES);
     if (wish.encrypted() || wish.count() > 1) {
       throw new InvalidInput("a file-backed OSD cannot share its file or be encrypted: use a disk");

@@ -70,7 +70,8 @@ class FirstNodeStoryTest {
   }
 
   private void begin() throws IOException {
-    new CephSetup(place).begin(new CephSetup.Wish(Optional.empty(), Optional.empty(), true, 3, 2));
+    new CephSetup(place)
+        .begin(new CephSetup.Options(Optional.empty(), Optional.empty(), true, 3, 2));
   }
 
   @Test

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.ceph.MonitorStandby.Act;
-import org.quorate.ceph.MonitorStandby.Seen;
+import org.quorate.ceph.MonitorStandby.Observation;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Ceph goes on at the site where the cluster does. */
 class MonitorStandbyTest {
-  private static final Seen WELL = new Seen(true, true);
-  private static final Seen ELECTS = new Seen(false, false);
+  private static final Observation WELL = new Observation(true, true);
+  private static final Observation ELECTS = new Observation(false, false);
 
   private final MonitorStandby monitor = new MonitorStandby();
 
-  private Act looks(int times, boolean quorate, boolean stopped, Seen seen) {
+  private Act looks(int times, boolean quorate, boolean stopped, Observation seen) {
     Act last = Act.NONE;
     for (int i = 0; i < times; i++) {
       assertThat(last).isEqualTo(Act.NONE);
@@ -26,7 +26,7 @@ class MonitorStandbyTest {
 
   @Test
   void theSiteWithoutQuorumLeavesCephToTheOther() {
-    Seen withTheTiebreakerAlone = new Seen(true, false);
+    Observation withTheTiebreakerAlone = new Observation(true, false);
     assertThat(looks(MonitorStandby.ALONE_LOOKS, false, false, withTheTiebreakerAlone))
         .isEqualTo(Act.STOP);
     assertThat(looks(50, false, true, ELECTS)).isEqualTo(Act.NONE);
@@ -53,7 +53,7 @@ class MonitorStandbyTest {
          {"rank":2,"name":"tiebreaker","crush_location":"{datacenter=tiebreaker}"}]}}\
         """;
     JsonMapper json = JsonMapper.shared();
-    assertThat(MonitorStandby.read(json.readTree(status))).contains(new Seen(true, false));
+    assertThat(MonitorStandby.read(json.readTree(status))).contains(new Observation(true, false));
     assertThat(MonitorStandby.read(json.readTree(status.replace("[1,2]", "[0,1,2]"))))
         .contains(WELL);
     assertThat(MonitorStandby.read(json.readTree(status.replace(":true", ":false")))).isEmpty();

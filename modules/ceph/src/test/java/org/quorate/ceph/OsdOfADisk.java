@@ -31,11 +31,12 @@ final class OsdOfADisk {
             new ConfigOfAFile(etcPve.resolve("ceph.conf")),
             ProgramRunner.REAL);
     Progress progress = new ProgressLines(System.out::println);
-    new CephSetup(place).begin(new CephSetup.Wish(Optional.empty(), Optional.empty(), true, 1, 1));
+    new CephSetup(place)
+        .begin(new CephSetup.Options(Optional.empty(), Optional.empty(), true, 1, 1));
     new Monitors(place).create("node1", Optional.of("127.0.0.1"), progress);
     Osds osds = new Osds(place);
     osds.create(
-        new Osds.Wish(
+        new Osds.Options(
             arguments[0],
             Optional.of(arguments[1]),
             Optional.empty(),

@@ -56,12 +56,12 @@ public final class ProviderClient {
     AlgorithmIdentifiers.EDDSA
   };
 
-  private record Kept(JsonNode document, long atNanos) {}
+  private record Cached(JsonNode document, long atNanos) {}
 
   private final HostClient http = new HostClient(LIMIT);
 
   /** What issuers say of themselves, by issuer. */
-  private final Map<String, Kept> kept = new ConcurrentHashMap<>();
+  private final Map<String, Cached> kept = new ConcurrentHashMap<>();
 
   /** Where a browser goes to log in. */
   public String loginAddress(
@@ -175,7 +175,7 @@ public final class ProviderClient {
   /** What the issuer says of itself (OpenID Connect Discovery, 4). */
   JsonNode document(OpenIdRealm realm) {
     long now = System.nanoTime();
-    Kept known = kept.get(realm.issuer());
+    Cached known = kept.get(realm.issuer());
     if (known != null && now - known.atNanos() < KEPT_NANOS) {
       return known.document();
     }
@@ -185,7 +185,7 @@ public final class ProviderClient {
     if (!issuer.equals(realm.issuer())) {
       throw failed(realm, "it reports the issuer '" + issuer + "': use that as issuer-url");
     }
-    kept.put(realm.issuer(), new Kept(document, now));
+    kept.put(realm.issuer(), new Cached(document, now));
     return document;
   }
 

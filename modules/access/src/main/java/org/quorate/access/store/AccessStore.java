@@ -23,7 +23,7 @@ import org.quorate.model.tree.Tree;
  * something in /etc/pve changed, and parsed when the text did.
  */
 public final class AccessStore implements Privileges {
-  private record Known(String text, UserFile file, PrivilegeResolver decision) {
+  private record Cached(String text, UserFile file, PrivilegeResolver decision) {
     @Override
     public String toString() {
       return UserFile.PATH; // The text may hold the secrets of second factors.
@@ -49,7 +49,7 @@ public final class AccessStore implements Privileges {
   private final InstantSource clock;
 
   /** What was read last; replaced when the text differs. */
-  private volatile @Nullable Known known;
+  private volatile @Nullable Cached known;
 
   public AccessStore(Tree tree, FileLock lock, InstantSource clock) {
     this.tree = tree;
@@ -223,17 +223,17 @@ public final class AccessStore implements Privileges {
     }
   }
 
-  private Known read() {
+  private Cached read() {
     String text;
     try {
       text = texts.read(UserFile.PATH).orElse("");
     } catch (IOException unreadable) {
       throw unavailable(unreadable);
     }
-    Known last = known;
+    Cached last = known;
     if (last == null || !last.text().equals(text)) {
       UserFile file = UserFile.parse(text);
-      last = new Known(text, file, new PrivilegeResolver(file));
+      last = new Cached(text, file, new PrivilegeResolver(file));
       known = last;
     }
     return last;

@@ -79,10 +79,10 @@ public final class SecondFactors {
   private final Map<String, Attempts> attempts = new HashMap<>();
 
   /** The challenges for keys that are made now, by user. */
-  private final Map<UserId, Making> making = new HashMap<>();
+  private final Map<UserId, PendingKey> making = new HashMap<>();
 
   /** A challenge for a new key, given at that time. */
-  private record Making(String challenge, long at) {}
+  private record PendingKey(String challenge, long at) {}
 
   public SecondFactors(AccessStore files, InstantSource clock) {
     this.files = files;
@@ -239,7 +239,7 @@ public final class SecondFactors {
       throw new Refused("too many pending WebAuthn registrations: try again in a few minutes");
     }
     String challenge = challenge();
-    making.put(user, new Making(challenge, now()));
+    making.put(user, new PendingKey(challenge, now()));
     return SecurityKeys.creation(user, of(user), challenge, domain());
   }
 
@@ -249,7 +249,7 @@ public final class SecondFactors {
    * @throws InvalidInput when it is none, or comes too late
    */
   public Factor newKey(UserId user, String id, String description, String answer) {
-    Making begun;
+    PendingKey begun;
     synchronized (this) {
       begun = making.remove(user);
     }

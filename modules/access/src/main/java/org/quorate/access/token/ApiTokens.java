@@ -36,7 +36,7 @@ public final class ApiTokens {
    * @param hashes what {@link SecretFile#TOKEN_HASHES} had in it then
    * @param clear the same of {@link SecretFile#TOKENS}
    */
-  private record Known(String hashes, String clear, Map<String, Proven> tokens) {
+  private record Cached(String hashes, String clear, Map<String, Proven> tokens) {
     @Override
     public String toString() {
       return tokens.keySet().toString();
@@ -47,7 +47,7 @@ public final class ApiTokens {
   private final BooleanSupplier foreign;
 
   /** Begun anew when one of the files changes. */
-  private volatile Known known = new Known("", "", new ConcurrentHashMap<>());
+  private volatile Cached known = new Cached("", "", new ConcurrentHashMap<>());
 
   /**
    * @param foreign whether nodes of Proxmox VE are there, which can only compare the secrets
@@ -81,12 +81,12 @@ public final class ApiTokens {
     return Optional.ofNullable(proven).map(Proven::token).filter(users::active);
   }
 
-  private Known known() {
+  private Cached known() {
     String hashes = users.text(SecretFile.TOKEN_HASHES);
     String clear = users.text(SecretFile.TOKENS);
-    Known now = known;
+    Cached now = known;
     if (!now.hashes().equals(hashes) || !now.clear().equals(clear)) {
-      now = new Known(hashes, clear, new ConcurrentHashMap<>());
+      now = new Cached(hashes, clear, new ConcurrentHashMap<>());
       known = now;
     }
     return now;

@@ -173,7 +173,7 @@ public final class CephMethods implements MethodSet {
   private @Nullable Object begun(Call call) throws IOException {
     new CephSetup(place)
         .begin(
-            new CephSetup.Wish(
+            new CephSetup.Options(
                 call.optional("network"),
                 call.optional("cluster-network"),
                 !call.flag("disable_cephx", false),

@@ -138,8 +138,8 @@ final class CephOsdMethods {
   }
 
   private Object create(Call call) {
-    Osds.Wish wish =
-        new Osds.Wish(
+    Osds.Options wish =
+        new Osds.Options(
             call.string("dev"),
             call.optional("db_dev"),
             call.optional("wal_dev"),

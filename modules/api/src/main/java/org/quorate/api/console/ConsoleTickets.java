@@ -51,12 +51,12 @@ public final class ConsoleTickets {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final LongSupplier nanoTime;
-  private final Map<Integer, Promise> promised = new HashMap<>();
+  private final Map<Integer, Issued> pending = new HashMap<>();
 
   /** Added when their ticket is used; those that ended are dropped at the next promise. */
   private final List<ConsoleTicket> open = new ArrayList<>();
 
-  private record Promise(ConsoleTicket console, long until) {}
+  private record Issued(ConsoleTicket console, long until) {}
 
   /**
    * @param nanoTime a clock that never goes back
@@ -72,11 +72,11 @@ public final class ConsoleTickets {
    * @return what {@code vncproxy} and {@code termproxy} answer
    */
   public Map<String, Object> offer(Call call, String id, ConsoleTarget shown) {
-    ConsoleTicket console = promise(path(call, id), call.user(), shown);
+    ConsoleTicket console = issue(path(call, id), call.user(), shown);
     String type = id.isEmpty() ? "vncshell" : "vncproxy";
     String upid;
     try {
-      upid = call.tasks().start(type, id, call.user(), log -> accompany(console, log)).toString();
+      upid = call.tasks().start(type, id, call.user(), log -> awaitEnd(console, log)).toString();
     } catch (ApiException | Refused refused) {
       console.ended().complete(true);
       throw refused;
@@ -117,11 +117,11 @@ public final class ConsoleTickets {
   }
 
   /** Stopping the task closes the console. */
-  private static void accompany(ConsoleTicket console, Progress log) throws Exception {
+  private static void awaitEnd(ConsoleTicket console, Progress log) throws Exception {
     try {
-      var unused = console.opened().get(LIFE.toSeconds(), TimeUnit.SECONDS);
+      var _ = console.opened().get(LIFE.toSeconds(), TimeUnit.SECONDS);
       log.line("console opened");
-      unused = console.ended().get();
+      var _ = console.ended().get();
     } catch (TimeoutException nobody) {
       throw new IOException("nobody opened the console in time", nobody);
     } finally {
@@ -134,15 +134,13 @@ public final class ConsoleTickets {
    *
    * @throws ApiException when too many wait
    */
-  public synchronized ConsoleTicket promise(String path, UserId user, ConsoleTarget shown) {
+  public synchronized ConsoleTicket issue(String path, UserId user, ConsoleTarget shown) {
     long now = nanoTime.getAsLong();
-    promised
-        .values()
-        .removeIf(promise -> promise.until - now < 0 || promise.console.ended().isDone());
+    pending.values().removeIf(issued -> issued.until - now < 0 || issued.console.ended().isDone());
     open.removeIf(console -> console.ended().isDone());
-    requireRoom(user);
+    requireCapacity(user);
     for (int port = FIRST_PORT; port <= LAST_PORT; port++) {
-      if (!promised.containsKey(port)) {
+      if (!pending.containsKey(port)) {
         byte[] secret = new byte[TICKET_BYTES];
         RANDOM.nextBytes(secret);
         Secret ticket = Secret.of("PVEVNC:" + Base64.getEncoder().encodeToString(secret));
@@ -155,21 +153,21 @@ public final class ConsoleTickets {
                 shown,
                 new CompletableFuture<>(),
                 new CompletableFuture<>());
-        promised.put(port, new Promise(console, now + LIFE.toNanos()));
+        pending.put(port, new Issued(console, now + LIFE.toNanos()));
         return console;
       }
     }
     throw noTicketLeft();
   }
 
-  private void requireRoom(UserId caller) {
+  private void requireCapacity(UserId caller) {
     boolean root = caller.equals(UserId.ROOT);
     UserId user = caller.owner();
     // The tokens of root@pam count as an ordinary user, apart from root@pam itself.
     Predicate<ConsoleTicket> own =
         console ->
             console.user().owner().equals(user) && console.user().equals(UserId.ROOT) == root;
-    long tickets = promised.values().stream().map(Promise::console).filter(own).count();
+    long tickets = pending.values().stream().map(Issued::console).filter(own).count();
     if (!root && tickets >= MAX_TICKETS_PER_USER) {
       throw ApiException.failed(
           "user '%s' has %d unused console tickets on this node, which is the limit: try again in a minute"
@@ -181,7 +179,7 @@ public final class ConsoleTickets {
           "too many consoles: user '%s' has %d consoles on this node, which is the limit: close some"
               .formatted(user, limit));
     }
-    if (!root && promised.size() > LAST_PORT - FIRST_PORT - RESERVED_FOR_ROOT) {
+    if (!root && pending.size() > LAST_PORT - FIRST_PORT - RESERVED_FOR_ROOT) {
       throw noTicketLeft();
     }
   }
@@ -196,13 +194,13 @@ public final class ConsoleTickets {
    * @throws ApiException status 401
    */
   public synchronized void check(String path, UserId user, int port, String ticket) {
-    var unused = find(path, user, port, ticket);
+    var _ = find(path, user, port, ticket);
   }
 
   /** The console that a ticket opens. It does so once. */
   public synchronized ConsoleTicket take(String path, UserId user, int port, String ticket) {
     ConsoleTicket console = find(path, user, port, ticket);
-    promised.remove(port);
+    pending.remove(port);
     open.add(console);
     console.opened().complete(true);
     return console;
@@ -213,9 +211,9 @@ public final class ConsoleTickets {
    * /nodes/node1}, as permissions are given.
    */
   synchronized Optional<String> opens(UserId user, String ticket) {
-    return promised.values().stream()
-        .filter(promise -> promise.until - nanoTime.getAsLong() >= 0)
-        .map(Promise::console)
+    return pending.values().stream()
+        .filter(issued -> issued.until - nanoTime.getAsLong() >= 0)
+        .map(Issued::console)
         .filter(
             console -> console.user().equals(user) && console.ticket().equals(Secret.of(ticket)))
         .map(console -> console.path().replaceFirst(".*/qemu/", "/vms/"))
@@ -223,9 +221,9 @@ public final class ConsoleTickets {
   }
 
   private ConsoleTicket find(String path, UserId user, int port, String ticket) {
-    return Optional.ofNullable(promised.get(port))
-        .filter(promise -> promise.until - nanoTime.getAsLong() >= 0)
-        .map(Promise::console)
+    return Optional.ofNullable(pending.get(port))
+        .filter(issued -> issued.until - nanoTime.getAsLong() >= 0)
+        .map(Issued::console)
         .filter(console -> console.path().equals(path) && console.user().equals(user))
         .filter(console -> console.ticket().equals(Secret.of(ticket)))
         .orElseThrow(() -> new ApiException(401, "invalid PVEVNC ticket: ask for a new one"));

@@ -15,15 +15,15 @@ public final class NodeConsoles implements ConsoleOpener {
 
   /** Asks another node for a console. */
   @FunctionalInterface
-  public interface Others {
+  public interface RemoteOpener {
     ConsoleBackend open(NodeName node, Request request) throws IOException;
   }
 
   private final NodeName me;
   private final ConsoleTickets consoles;
-  private final Others others;
+  private final RemoteOpener others;
 
-  public NodeConsoles(NodeName me, ConsoleTickets consoles, Others others) {
+  public NodeConsoles(NodeName me, ConsoleTickets consoles, RemoteOpener others) {
     this.me = me;
     this.consoles = consoles;
     this.others = others;

@@ -38,7 +38,7 @@ class ConsolesTest {
 
   @Test
   void aTicketIsGoodForOneConsoleOfOneUserForAWhile() {
-    ConsoleTicket console = consoles.promise(GUEST, UserId.ROOT, SCREEN);
+    ConsoleTicket console = consoles.issue(GUEST, UserId.ROOT, SCREEN);
     UserId other = UserId.parse("bob@pve");
     int port = console.port();
     assertThatThrownBy(() -> consoles.take(GUEST, other, port, console.ticket().reveal()))
@@ -53,7 +53,7 @@ class ConsolesTest {
         .isSameAs(console);
     assertThatThrownBy(() -> consoles.take(GUEST, UserId.ROOT, port, console.ticket().reveal()))
         .hasMessageContaining("ask for a new one");
-    ConsoleTicket late = consoles.promise(GUEST, UserId.ROOT, SCREEN);
+    ConsoleTicket late = consoles.issue(GUEST, UserId.ROOT, SCREEN);
     now.addAndGet(ConsoleTickets.LIFE.toNanos() + 1);
     assertThatThrownBy(
             () -> consoles.check(GUEST, UserId.ROOT, late.port(), late.ticket().reveal()))
@@ -63,7 +63,7 @@ class ConsolesTest {
   @Test
   void whoeverCarriesAConsoleAsksWhoseTheTicketIs() {
     UserId bob = UserId.parse("bob@pve");
-    String ticket = consoles.promise(GUEST, bob, SCREEN).ticket().reveal();
+    String ticket = consoles.issue(GUEST, bob, SCREEN).ticket().reveal();
     MethodTable table =
         new MethodTable(List.of(new TicketMethods(consoles, (user, path) -> Set.of("VM.Console"))));
     Map<String, String> question = new HashMap<>();
@@ -97,9 +97,9 @@ class ConsolesTest {
   @Test
   void aHundredWaitAtMost() {
     for (int i = 0; i < 100; i++) {
-      assertThat(consoles.promise(GUEST, UserId.ROOT, SCREEN).port()).isEqualTo(5900 + i);
+      assertThat(consoles.issue(GUEST, UserId.ROOT, SCREEN).port()).isEqualTo(5900 + i);
     }
-    assertThatThrownBy(() -> consoles.promise(GUEST, UserId.ROOT, SCREEN))
+    assertThatThrownBy(() -> consoles.issue(GUEST, UserId.ROOT, SCREEN))
         .hasMessageContaining("too many");
   }
 
@@ -107,7 +107,7 @@ class ConsolesTest {
   void aShellWhoseClientNeverCameGivesItsTerminalBack() throws IOException {
     List<String> nothing = List.of("true");
     ConsoleTicket console =
-        consoles.promise("/nodes/alpha", UserId.ROOT, new ConsoleTarget.Shell(nothing));
+        consoles.issue("/nodes/alpha", UserId.ROOT, new ConsoleTarget.Shell(nothing));
     long before = terminals();
     ShellTerminal shell = new ShellTerminal(console, nothing);
     assertThat(terminals()).isEqualTo(before + 1);
@@ -132,7 +132,7 @@ class ConsolesTest {
 
   @Property(tries = 200)
   void messagesComeInAnyPieces(@ForAll @IntRange(min = 1, max = 40) int size) {
-    ConsoleTicket console = new ConsoleTickets(now::get).promise(GUEST, UserId.ROOT, SERIAL);
+    ConsoleTicket console = new ConsoleTickets(now::get).issue(GUEST, UserId.ROOT, SERIAL);
     TerminalStream terminal = new TerminalStream(console);
     byte[] all =
         ("root@pam:" + console.ticket().reveal() + "\n0:3:a:b1:80:24:20:2:é2")

@@ -53,7 +53,7 @@ final class FencerRounds implements Rounds.Round {
   private final LogOnce once = new LogOnce(LOG);
 
   /** What was read of each lost node since it is lost; an entry goes when the node is back. */
-  private final Map<NodeName, Fencer.Told> told = new ConcurrentHashMap<>();
+  private final Map<NodeName, Fencer.LostNodeFacts> told = new ConcurrentHashMap<>();
 
   /** fence.cfg and the devices' checks as last read; kept while they cannot be read. */
   private final AtomicReference<FenceStates> states = new AtomicReference<>(FenceStates.NONE);
@@ -197,7 +197,7 @@ final class FencerRounds implements Rounds.Round {
   }
 
   private void readLoss(NodeName lost, LinkReachability now) {
-    Fencer.Told before = told.get(lost);
+    Fencer.LostNodeFacts before = told.get(lost);
     LinkReachability reach =
         before == null || before.reach() == LinkReachability.UNKNOWN ? now : before.reach();
     long beganMs = node.monotonicMs().getAsLong();
@@ -210,7 +210,7 @@ final class FencerRounds implements Rounds.Round {
       LedgerFile.Proven proof = proof(lost);
       told.put(
           lost,
-          new Fencer.Told(
+          new Fencer.LostNodeFacts(
               status.map(LrmStatus::promise).orElse(OptionalLong.empty()),
               status.filter(LrmStatus::unguarded).isPresent(),
               proof == null ? null : proof.locks(),

@@ -76,7 +76,7 @@ public final class GuestHistory {
           if (row instanceof Map<?, ?> told && told.get("time") instanceof Number time) {
             Map<String, Object> ours =
                 unknown.getOrDefault(time.longValue(), new LinkedHashMap<>());
-            for (String figure : MetricKind.GUEST.figures()) {
+            for (String figure : MetricKind.GUEST.metrics()) {
               if (told.get(figure) instanceof Number value) {
                 ours.putIfAbsent(figure, value);
               }

@@ -34,14 +34,14 @@ public enum MetricKind {
   /** Bytes since a start; kept are bytes in a second. */
   private static final Set<String> COUNTERS = Set.of("netin", "netout", "diskread", "diskwrite");
 
-  private final List<String> figures;
+  private final List<String> metrics;
 
-  MetricKind(String... figures) {
-    this.figures = List.of(figures);
+  MetricKind(String... metrics) {
+    this.metrics = List.of(metrics);
   }
 
-  public List<String> figures() {
-    return figures;
+  public List<String> metrics() {
+    return metrics;
   }
 
   /** Whether it only grows, until it starts anew. */

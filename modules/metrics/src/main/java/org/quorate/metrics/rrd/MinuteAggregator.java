@@ -21,7 +21,7 @@ public final class MinuteAggregator {
   /** What happened within less is no peak: a single packet would be one. */
   private static final long PEAK_MS = 1000;
 
-  private final List<String> figures;
+  private final List<String> metrics;
 
   /** The counters of the sample before; NaN when unknown. */
   private final double[] counted;
@@ -37,11 +37,11 @@ public final class MinuteAggregator {
   private final float[] peaks;
 
   public MinuteAggregator(MetricKind kind) {
-    figures = kind.figures();
-    counted = new double[figures.size()];
-    sums = new double[figures.size()];
-    weights = new double[figures.size()];
-    peaks = new float[figures.size()];
+    metrics = kind.metrics();
+    counted = new double[metrics.size()];
+    sums = new double[metrics.size()];
+    weights = new double[metrics.size()];
+    peaks = new float[metrics.size()];
     Arrays.fill(counted, Double.NaN);
     begin(0);
   }
@@ -68,10 +68,10 @@ public final class MinuteAggregator {
     }
     long elapsed = now - sampled;
     boolean goesOn = elapsed > 0 && elapsed <= SILENCE_MS;
-    for (int i = 0; i < figures.size(); i++) {
-      double told = sample.get(figures.get(i)) instanceof Number n ? n.doubleValue() : Double.NaN;
+    for (int i = 0; i < metrics.size(); i++) {
+      double told = sample.get(metrics.get(i)) instanceof Number n ? n.doubleValue() : Double.NaN;
       double value = told;
-      if (MetricKind.isCounter(figures.get(i))) {
+      if (MetricKind.isCounter(metrics.get(i))) {
         // One that is lower than before was started anew.
         value = goesOn && told >= counted[i] ? (told - counted[i]) * 1000 / elapsed : Double.NaN;
         counted[i] = told;
@@ -91,8 +91,8 @@ public final class MinuteAggregator {
 
   /** What is known of the minute so far; empty when nothing is. */
   public Optional<Row> row() {
-    float[] means = new float[figures.size()];
-    float[] highest = new float[figures.size()];
+    float[] means = new float[metrics.size()];
+    float[] highest = new float[metrics.size()];
     boolean known = false;
     for (int i = 0; i < means.length; i++) {
       means[i] = weights[i] == 0 ? Float.NaN : (float) (sums[i] / weights[i]);

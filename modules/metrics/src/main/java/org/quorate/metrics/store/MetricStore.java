@@ -40,7 +40,7 @@ public final class MetricStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetricStore.class);
 
   /** The guests of the whole cluster. */
-  public interface Living {
+  public interface ExistingGuests {
     /**
      * Looks for them.
      *
@@ -50,11 +50,11 @@ public final class MetricStore implements AutoCloseable {
   }
 
   private final Path directory;
-  private final Living living;
+  private final ExistingGuests living;
   private final InstantSource clock;
   private final Map<String, Series> all = new ConcurrentHashMap<>();
 
-  private MetricStore(Path directory, Living living, InstantSource clock) {
+  private MetricStore(Path directory, ExistingGuests living, InstantSource clock) {
     this.directory = directory;
     this.living = living;
     this.clock = clock;
@@ -65,7 +65,7 @@ public final class MetricStore implements AutoCloseable {
    *
    * @param directory /var/lib/quorate/rrd
    */
-  public static MetricStore open(Path directory, Living living, InstantSource clock) {
+  public static MetricStore open(Path directory, ExistingGuests living, InstantSource clock) {
     return new MetricStore(directory, living, clock);
   }
 
@@ -157,11 +157,11 @@ public final class MetricStore implements AutoCloseable {
     for (long time = first; time <= last; time += step) {
       Map<String, Object> row = new LinkedHashMap<>();
       row.put("time", time);
-      Row figures = known.get(time);
-      for (int i = 0; figures != null && i < kind.figures().size(); i++) {
-        float value = peaks ? figures.peak(i) : figures.mean(i);
+      Row metrics = known.get(time);
+      for (int i = 0; metrics != null && i < kind.metrics().size(); i++) {
+        float value = peaks ? metrics.peak(i) : metrics.mean(i);
         if (Float.isFinite(value)) {
-          row.put(kind.figures().get(i), number(value));
+          row.put(kind.metrics().get(i), number(value));
         }
       }
       rows.add(row);

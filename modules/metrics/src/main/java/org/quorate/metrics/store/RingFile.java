@@ -34,13 +34,13 @@ final class RingFile implements Closeable {
   private static final String VERSION = "quorate-rrd 1\n";
 
   private final FileChannel channel;
-  private final int figures;
+  private final int metrics;
   private final int rowBytes;
 
-  private RingFile(FileChannel channel, int figures) {
+  private RingFile(FileChannel channel, int metrics) {
     this.channel = channel;
-    this.figures = figures;
-    this.rowBytes = 8 + 8 * figures;
+    this.metrics = metrics;
+    this.rowBytes = 8 + 8 * metrics;
   }
 
   /** A file that begins otherwise than this version writes it. */
@@ -82,7 +82,7 @@ final class RingFile implements Closeable {
       if (!found.flip().equals(header(kind))) {
         throw new Unreadable(file);
       }
-      return new RingFile(channel, kind.figures().size());
+      return new RingFile(channel, kind.metrics().size());
     } catch (IOException unreadable) {
       channel.close();
       throw unreadable;
@@ -90,7 +90,7 @@ final class RingFile implements Closeable {
   }
 
   private static ByteBuffer header(MetricKind kind) {
-    String text = VERSION + String.join(" ", kind.figures()) + "\n";
+    String text = VERSION + String.join(" ", kind.metrics()) + "\n";
     return ByteBuffer.allocate(HEADER).put(text.getBytes(StandardCharsets.US_ASCII)).rewind();
   }
 
@@ -108,7 +108,7 @@ final class RingFile implements Closeable {
       changed.forEach(time -> starts.add(longer.start(time)));
       for (long start : starts) {
         int parts = longer.seconds() / archive.seconds();
-        write(longer, Row.of(start, figures, rows(archive, start, parts)));
+        write(longer, Row.of(start, metrics, rows(archive, start, parts)));
       }
       changed = starts;
       archive = longer;
@@ -140,18 +140,18 @@ final class RingFile implements Closeable {
     if (row.getInt() != (int) time || row.getInt() != checksum(bytes, at)) {
       return Optional.empty();
     }
-    float[] means = new float[figures];
-    float[] peaks = new float[figures];
+    float[] means = new float[metrics];
+    float[] peaks = new float[metrics];
     row.asFloatBuffer().get(means).get(peaks);
     return Optional.of(new Row(time, means, peaks));
   }
 
   private void write(Archive archive, Row row) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(rowBytes).putInt((int) row.time()).putInt(0);
-    for (int i = 0; i < figures; i++) {
+    for (int i = 0; i < metrics; i++) {
       bytes.putFloat(row.mean(i));
     }
-    for (int i = 0; i < figures; i++) {
+    for (int i = 0; i < metrics; i++) {
       bytes.putFloat(row.peak(i));
     }
     bytes.putInt(4, checksum(bytes.array(), 0)).rewind();

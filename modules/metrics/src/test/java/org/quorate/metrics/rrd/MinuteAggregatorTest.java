@@ -12,8 +12,8 @@ import org.quorate.testing.property.Property;
 
 /** What samples say of a minute. */
 class MinuteAggregatorTest {
-  private static final int CPU = MetricKind.GUEST.figures().indexOf("cpu");
-  private static final int NET_IN = MetricKind.GUEST.figures().indexOf("netin");
+  private static final int CPU = MetricKind.GUEST.metrics().indexOf("cpu");
+  private static final int NET_IN = MetricKind.GUEST.metrics().indexOf("netin");
   private static final long NOON = 1_800_000_000_000L;
 
   private final MinuteAggregator minute = new MinuteAggregator(MetricKind.GUEST);

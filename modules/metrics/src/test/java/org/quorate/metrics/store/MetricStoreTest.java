@@ -128,7 +128,7 @@ class MetricStoreTest {
   void filesOfGoneGuestsAndOfSilentOnesAreRemoved() throws IOException {
     now.set(Instant.now().getEpochSecond());
     Path files = directory.resolve("rrd");
-    MetricStore.Living living = () -> Set.of(new VmId(101));
+    MetricStore.ExistingGuests living = () -> Set.of(new VmId(101));
     try (MetricStore history = MetricStore.open(files, living, clock)) {
       List.of(100, 101).forEach(id -> history.guest(new VmId(id), Map.of("cpu", 1)));
     }

@@ -39,9 +39,9 @@ public final class PublishedStatus {
   private final ClusterView cluster;
 
   /** What each node told of its guests last; a silent one's text need not be read again. */
-  private final Map<NodeName, Told> told = new ConcurrentHashMap<>();
+  private final Map<NodeName, Published> told = new ConcurrentHashMap<>();
 
-  private record Told(byte[] text, Map<String, Map<String, Object>> guests) {}
+  private record Published(byte[] text, Map<String, Map<String, Object>> guests) {}
 
   public PublishedStatus(ClusterView cluster) {
     this.cluster = cluster;
@@ -53,9 +53,9 @@ public final class PublishedStatus {
     if (text == null) {
       return Map.of();
     }
-    Told last = told.get(node);
+    Published last = told.get(node);
     if (last == null || !Arrays.equals(last.text(), text)) {
-      last = new Told(text, guests(parsed(text)));
+      last = new Published(text, guests(parsed(text)));
       told.put(node, last);
     }
     return last.guests();

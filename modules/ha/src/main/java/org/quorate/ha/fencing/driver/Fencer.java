@@ -65,7 +65,7 @@ public final class Fencer implements AutoCloseable {
    * @param reach whether links reached it when it was missed
    * @param readAtMs when reading began, on the ledgers' clock
    */
-  public record Told(
+  public record LostNodeFacts(
       OptionalLong victimEndMs,
       boolean unguarded,
       @Nullable Set<String> provenWith,
@@ -92,7 +92,7 @@ public final class Fencer implements AutoCloseable {
       Set<ServiceId> unwanted,
       Map<NodeName, Map<LockName, String>> locks,
       boolean leasesCount,
-      Map<NodeName, Told> told,
+      Map<NodeName, LostNodeFacts> told,
       FenceConfig devices,
       FenceStates states,
       Sites sites) {
@@ -109,7 +109,7 @@ public final class Fencer implements AutoCloseable {
             Sites.NONE);
 
     private LinkReachability reach(NodeName lost) {
-      Told known = told.get(lost);
+      LostNodeFacts known = told.get(lost);
       return known == null ? LinkReachability.UNKNOWN : known.reach();
     }
 
@@ -298,7 +298,7 @@ public final class Fencer implements AutoCloseable {
     lost.addAll(provenHere());
     Map<NodeName, Loss> losses = new TreeMap<>();
     for (NodeName node : lost) {
-      Told told = reading.told().get(node);
+      LostNodeFacts told = reading.told().get(node);
       losses.put(
           node,
           new Loss(
@@ -320,7 +320,7 @@ public final class Fencer implements AutoCloseable {
   }
 
   /** What was read before the loss does not count: the node may have promised more since. */
-  private void promised(NodeName node, @Nullable Told told, Timestamp now) {
+  private void promised(NodeName node, @Nullable LostNodeFacts told, Timestamp now) {
     Ledger ledger = ledgers.get(node);
     Absence absence = ledger == null ? null : ledger.absence();
     if (told != null && absence != null && told.readAtMs() > absence.sinceMs()) {

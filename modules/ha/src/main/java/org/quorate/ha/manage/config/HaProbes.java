@@ -32,7 +32,7 @@ public final class HaProbes {
    */
   public List<Map<String, Object>> list(UnaryOperator<String> mask) throws IOException {
     ProbesFile file = resources.files().probes();
-    Map<ServiceId, ProbeResults.Seen> seen = ProbeResults.seen(cluster);
+    Map<ServiceId, ProbeResults.Observation> seen = ProbeResults.seen(cluster);
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Section section : file.sections()) {
       rows.add(row(mask, section, file, seen));
@@ -49,7 +49,7 @@ public final class HaProbes {
       UnaryOperator<String> mask,
       Section section,
       ProbesFile file,
-      Map<ServiceId, ProbeResults.Seen> seen) {
+      Map<ServiceId, ProbeResults.Observation> seen) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("sid", section.id());
     row.put("type", section.type());
@@ -60,7 +60,7 @@ public final class HaProbes {
                 row.put(
                     key, value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : mask.apply(value)));
     file.problem(section.id()).ifPresent(problem -> row.put("problem", problem));
-    for (Map.Entry<ServiceId, ProbeResults.Seen> entry : seen.entrySet()) {
+    for (Map.Entry<ServiceId, ProbeResults.Observation> entry : seen.entrySet()) {
       if (entry.getKey().toString().equals(section.id())) {
         row.put("node", entry.getValue().node().value());
         row.put("health", entry.getValue().guest().sentence(Instant.now().getEpochSecond()));

@@ -14,11 +14,11 @@ public final class ProbeResults {
   private ProbeResults() {}
 
   /** A guest as the node that runs it sees it. */
-  public record Seen(NodeName node, PublishedHealth guest) {}
+  public record Observation(NodeName node, PublishedHealth guest) {}
 
   /** What the nodes that are there show. */
-  public static Map<ServiceId, Seen> seen(ClusterView cluster) {
-    Map<ServiceId, Seen> seen = new TreeMap<>();
+  public static Map<ServiceId, Observation> seen(ClusterView cluster) {
+    Map<ServiceId, Observation> seen = new TreeMap<>();
     for (ClusterNode node : cluster.info().nodes()) {
       if (node.member()) {
         cluster
@@ -26,7 +26,7 @@ public final class ProbeResults {
             .map(HealthJson::parse)
             .orElse(HealthJson.Shown.NOTHING)
             .guests()
-            .forEach(guest -> seen.put(guest.sid(), new Seen(node.name(), guest)));
+            .forEach(guest -> seen.put(guest.sid(), new Observation(node.name(), guest)));
       }
     }
     return seen;

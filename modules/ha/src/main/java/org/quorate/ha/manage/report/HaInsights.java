@@ -78,7 +78,7 @@ public final class HaInsights {
             lostForSeconds(),
             past(sid),
             StartWaits.seen(cluster, situation.status()).stream()
-                .map(StartWaits.Seen::start)
+                .map(StartWaits.Observation::start)
                 .filter(wait -> wait.service().equals(sid))
                 .toList(),
             probe(sid),
@@ -127,7 +127,8 @@ public final class HaInsights {
               .count();
     }
     Optional<PublishedHealth> seen =
-        Optional.ofNullable(ProbeResults.seen(cluster).get(sid)).map(ProbeResults.Seen::guest);
+        Optional.ofNullable(ProbeResults.seen(cluster).get(sid))
+            .map(ProbeResults.Observation::guest);
     return Optional.of(new ProbeText.Facts(check, seen, actions));
   }
 

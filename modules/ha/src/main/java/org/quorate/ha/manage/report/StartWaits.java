@@ -17,11 +17,11 @@ final class StartWaits {
   private StartWaits() {}
 
   /** A wait and the node that is to start the guest. */
-  record Seen(NodeName node, StartWait start) {}
+  record Observation(NodeName node, StartWait start) {}
 
   /** What nodes that are there show; what a node showed before it lost the guest is left out. */
-  static List<Seen> seen(ClusterView cluster, ManagerStatus status) {
-    List<Seen> waits = new ArrayList<>();
+  static List<Observation> seen(ClusterView cluster, ManagerStatus status) {
+    List<Observation> waits = new ArrayList<>();
     for (ClusterNode node : cluster.info().nodes()) {
       if (!node.member()) {
         continue;
@@ -32,7 +32,7 @@ final class StartWaits {
         if (record != null
             && record.node().equals(node.name())
             && record.state() == ServiceState.STARTED) {
-          waits.add(new Seen(node.name(), wait));
+          waits.add(new Observation(node.name(), wait));
         }
       }
     }
