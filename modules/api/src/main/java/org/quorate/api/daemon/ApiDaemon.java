@@ -127,6 +127,10 @@ import org.quorate.guest.replication.job.ReplicationConfig;
 import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vm.VmEvacuation;
+import org.quorate.guest.watch.AutoBallooning;
+import org.quorate.guest.watch.MisplacedGuestAlarm;
+import org.quorate.guest.watch.NicWatch;
+import org.quorate.guest.watch.PauseReporter;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.host.HostModule;
@@ -475,12 +479,11 @@ public final class ApiDaemon implements AutoCloseable {
     ha.scheduleRearming(scheduler, () -> isFirst(cluster, settings.node()));
     new BackupJobs(jobs, backups, guests.ownership(), settings.node(), clock)
         .schedule(scheduler, tasks);
-    new MisplacedGuests(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
-        .watch(scheduler, guests);
-    SharedMemory.watch(scheduler, guests.machines(), nodeConfig);
-    new GuestNetwork(line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
-        .watch(scheduler, guests.nics());
-    new PausedGuests(
+    new MisplacedGuestAlarm(settings.node(), line -> clusterLog(clusterFs, SYSLOG_ERROR, line))
+        .watch(scheduler, guests.misplaced());
+    AutoBallooning.watch(scheduler, guests.machines(), nodeConfig);
+    new NicWatch(line -> clusterLog(clusterFs, SYSLOG_ERROR, line)).watch(scheduler, guests.nics());
+    new PauseReporter(
             line -> clusterLog(clusterFs, SYSLOG_ERROR, line),
             line -> clusterLog(clusterFs, SYSLOG_INFO, line))
         .watch(scheduler, guests.pauses(), publisher::wake);

@@ -1,4 +1,4 @@
-package org.quorate.api.daemon;
+package org.quorate.guest.watch;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -11,15 +11,15 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.operations.schedule.Scheduler;
 
 /** Looks whether this node is short of memory that its guests could lend. */
-final class SharedMemory {
+public final class AutoBallooning {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
   private static final String TARGET = "ballooning-target";
   private static final String USUAL = "80";
 
-  private SharedMemory() {}
+  private AutoBallooning() {}
 
   /** * @param nodeConfig the node's options in /etc/pve */
-  static void watch(Scheduler scheduler, MachineControl machines, Path nodeConfig) {
+  public static void watch(Scheduler scheduler, MachineControl machines, Path nodeConfig) {
     scheduler.after(
         "auto-ballooning", LOOK_EVERY, LOOK_EVERY, () -> machines.divideMemory(target(nodeConfig)));
   }

@@ -1,4 +1,4 @@
-package org.quorate.api.daemon;
+package org.quorate.guest.watch;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -11,22 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reconnects guests after changes of the host's network that were made by hand. */
-final class GuestNetwork implements Progress {
+public final class NicWatch implements Progress {
   /** How long such a change disconnects a guest; a look costs some reads of sysfs. */
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(GuestNetwork.class);
+  private static final Logger LOG = LoggerFactory.getLogger(NicWatch.class);
 
   private final Consumer<String> clusterLog;
 
   /** The warnings since a card was last reconnected: each is logged once. */
   private final Set<String> warned = new HashSet<>();
 
-  GuestNetwork(Consumer<String> clusterLog) {
+  public NicWatch(Consumer<String> clusterLog) {
     this.clusterLog = clusterLog;
   }
 
-  void watch(Scheduler scheduler, NicReconnect cables) {
+  public void watch(Scheduler scheduler, NicReconnect cables) {
     scheduler.after("guest-network", PERIOD, PERIOD, () -> cables.poll(this));
   }
 

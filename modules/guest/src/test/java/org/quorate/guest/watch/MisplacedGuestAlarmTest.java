@@ -1,4 +1,4 @@
-package org.quorate.api.daemon;
+package org.quorate.guest.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,11 +13,12 @@ import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
 /** A guest that runs here while its configuration is another node's. */
-class MisplacedGuestsTest {
+class MisplacedGuestAlarmTest {
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
   private final List<String> told = new ArrayList<>();
-  private final MisplacedGuests misplaced = new MisplacedGuests(new NodeName("node2"), told::add);
+  private final MisplacedGuestAlarm misplaced =
+      new MisplacedGuestAlarm(new NodeName("node2"), told::add);
 
   private void look(long nowNanos, String... owners) {
     SortedMap<VmId, Optional<NodeName>> found = new TreeMap<>();

@@ -1,4 +1,4 @@
-package org.quorate.api.daemon;
+package org.quorate.guest.watch;
 
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -10,11 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Watches for paused and halted guests, and reports them to the cluster log and all nodes. */
-final class PausedGuests implements PauseTracker.Listener {
+public final class PauseReporter implements PauseTracker.Listener {
   /** Each round costs one short QMP connection for each running guest. */
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  private static final Logger LOG = LoggerFactory.getLogger(PausedGuests.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PauseReporter.class);
 
   private final Consumer<String> errors;
   private final Consumer<String> notices;
@@ -22,13 +22,13 @@ final class PausedGuests implements PauseTracker.Listener {
   /**
    * @param errors writes to the cluster log, as does {@code notices}
    */
-  PausedGuests(Consumer<String> errors, Consumer<String> notices) {
+  public PauseReporter(Consumer<String> errors, Consumer<String> notices) {
     this.errors = errors;
     this.notices = notices;
   }
 
   /** * @param changed publishes this node's state */
-  void watch(Scheduler scheduler, PauseTracker pauses, Runnable changed) {
+  public void watch(Scheduler scheduler, PauseTracker pauses, Runnable changed) {
     scheduler.every(
         "paused-guests",
         PERIOD,

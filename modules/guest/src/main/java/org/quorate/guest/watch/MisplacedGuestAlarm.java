@@ -1,4 +1,4 @@
-package org.quorate.api.daemon;
+package org.quorate.guest.watch;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.quorate.guest.vm.Guests;
+import org.quorate.guest.runtime.MisplacedGuests;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.operations.schedule.Scheduler;
@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
  * Says loudly that a guest runs here whose configuration is another node's: two of them may write
  * to one disk. Which of the two is the good one only people can tell, so none is ended.
  */
-final class MisplacedGuests {
+public final class MisplacedGuestAlarm {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
   private static final Duration TELL_EVERY = Duration.ofMinutes(5);
-  private static final Logger LOG = LoggerFactory.getLogger(MisplacedGuests.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MisplacedGuestAlarm.class);
 
   private final NodeName node;
   private final Consumer<String> clusterLog;
@@ -32,17 +32,17 @@ final class MisplacedGuests {
   /** When each was told, by the monotonic clock; forgotten when it is in order again. */
   private final Map<VmId, Long> toldNanos = new HashMap<>();
 
-  MisplacedGuests(NodeName node, Consumer<String> clusterLog) {
+  public MisplacedGuestAlarm(NodeName node, Consumer<String> clusterLog) {
     this.node = node;
     this.clusterLog = clusterLog;
   }
 
-  void watch(Scheduler scheduler, Guests guests) {
+  public void watch(Scheduler scheduler, MisplacedGuests misplaced) {
     scheduler.after(
         "misplaced-guests",
         LOOK_EVERY,
         LOOK_EVERY,
-        () -> look(guests.misplaced().find(), System.nanoTime()));
+        () -> look(misplaced.find(), System.nanoTime()));
   }
 
   void look(SortedMap<VmId, Optional<NodeName>> found, long nowNanos) {
