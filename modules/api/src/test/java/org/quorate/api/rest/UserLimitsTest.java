@@ -137,7 +137,7 @@ class UserLimitsTest {
   }
 
   private ConsoleTicket promise(UserId user) {
-    return node.consoles.promise("/nodes/one", user, SCREEN);
+    return node.consoles.issue("/nodes/one", user, SCREEN);
   }
 
   @Test

@@ -136,7 +136,7 @@ class WebConsoleFilesTest {
   @Test
   void theScreenOfAGuestOnAnotherNode() throws Exception {
     ConsoleTicket console =
-        beta.consoles.promise(GUEST, UserId.ROOT, new ConsoleTarget.Screen(dir.resolve("screen")));
+        beta.consoles.issue(GUEST, UserId.ROOT, new ConsoleTarget.Screen(dir.resolve("screen")));
     WebSocket browser = open(alpha, console);
     assertThat(browser.getSubprotocol()).isEqualTo("binary");
     browser.sendBinary(bytes("key"), true).get();
@@ -158,7 +158,7 @@ class WebConsoleFilesTest {
   @Test
   void disablingTheUserClosesAnOpenConsole() throws Exception {
     ConsoleTicket console =
-        beta.consoles.promise(GUEST, UserId.ROOT, new ConsoleTarget.Screen(dir.resolve("screen")));
+        beta.consoles.issue(GUEST, UserId.ROOT, new ConsoleTarget.Screen(dir.resolve("screen")));
     WebSocket browser = open(alpha, console);
     Files.writeString(dir.resolve("pve/user.cfg"), "user:root@pam:0:0::::::\n");
     browser.sendBinary(bytes("key"), true).get();
@@ -168,7 +168,7 @@ class WebConsoleFilesTest {
   @Test
   void aDisabledUserLosesASilentConsoleToo() throws Exception {
     ConsoleTicket console =
-        beta.consoles.promise(GUEST, UserId.ROOT, new ConsoleTarget.Screen(dir.resolve("screen")));
+        beta.consoles.issue(GUEST, UserId.ROOT, new ConsoleTarget.Screen(dir.resolve("screen")));
     var unused = open(alpha, console);
     Files.writeString(dir.resolve("pve/user.cfg"), "user:root@pam:0:0::::::\n");
     assertThat(next()).startsWith("closed");
@@ -178,7 +178,7 @@ class WebConsoleFilesTest {
   @Test
   void aConsoleThatCannotBeOpenedEnds() {
     ConsoleTicket console =
-        beta.consoles.promise(GUEST, UserId.ROOT, new ConsoleTarget.Screen(dir.resolve("missing")));
+        beta.consoles.issue(GUEST, UserId.ROOT, new ConsoleTarget.Screen(dir.resolve("missing")));
     assertThatThrownBy(() -> open(beta, console))
         .hasCauseInstanceOf(WebSocketHandshakeException.class);
     assertThat(console.ended()).isDone();
@@ -187,7 +187,7 @@ class WebConsoleFilesTest {
   @Test
   void aTerminalSaysFirstWhoseItIs() throws Exception {
     ConsoleTicket console =
-        beta.consoles.promise(
+        beta.consoles.issue(
             GUEST, UserId.ROOT, new ConsoleTarget.SerialPort(dir.resolve("screen")));
     WebSocket browser = open(beta, console);
     browser.sendText("root@pam:" + console.ticket().reveal() + "\n", true).get();
@@ -195,7 +195,7 @@ class WebConsoleFilesTest {
     browser.sendText("1:80:24:0:6:uname\n2", true).get();
     assertThat(next()).isEqualTo("uname\n");
     ConsoleTicket other =
-        beta.consoles.promise(
+        beta.consoles.issue(
             GUEST, UserId.ROOT, new ConsoleTarget.SerialPort(dir.resolve("screen")));
     open(beta, other).sendText("root@pam:guessed\n", true).get();
     assertThat(other.ended().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -206,7 +206,7 @@ class WebConsoleFilesTest {
   void aShellHasATerminalOfTheBrowsersSizeAndEndsWithIt() throws Exception {
     List<String> shell = List.of("setsid", "agetty", "--skip-login", "--login-program", "/bin/sh");
     ConsoleTicket console =
-        beta.consoles.promise("/nodes/beta", UserId.ROOT, new ConsoleTarget.Shell(shell));
+        beta.consoles.issue("/nodes/beta", UserId.ROOT, new ConsoleTarget.Shell(shell));
     WebSocket browser = open(alpha, console);
     browser.sendText("root@pam:" + console.ticket().reveal() + "\n1:101:31:", true).get();
     assertThat(next()).startsWith("OK");
