@@ -53,7 +53,8 @@ class ArchitectureTest {
           Map.entry("guest", List.of("model", "operations", "storage")),
           Map.entry("operations", List.of("model")),
           Map.entry("access", List.of("model", "operations")),
-          Map.entry("cluster", List.of("model", "corosync", "clusterfs", "operations")),
+          Map.entry(
+              "cluster", List.of("model", "corosync", "clusterfs", "operations", "host", "ha")),
           Map.entry("host", List.of("model", "clusterfs", "storage", "operations")),
           Map.entry("metrics", List.of("model", "operations")),
           Map.entry(
@@ -137,7 +138,8 @@ class ArchitectureTest {
   /** The classes that rename files without {@code DurableFile}, and what they rename. */
   private static final Map<String, String> RENAME_FILES =
       Map.ofEntries(
-          Map.entry("AuthorityFiles", "the next CA key, when it becomes the current one"),
+          Map.entry(
+              "CertificateAuthorityFiles", "the next CA key, when it becomes the current one"),
           Map.entry("ClusterFiles", "the database, to and from its backup"),
           Map.entry("ConfigStore", "a guest's configuration, to another node"),
           Map.entry("DatabaseCopies", "a copy that SQLite has written"),

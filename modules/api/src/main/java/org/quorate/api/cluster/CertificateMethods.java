@@ -11,7 +11,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.pki.NodeCertificates;
+import org.quorate.cluster.pki.NodeCertificates;
 
 /** The certificates that a node shows: the cluster's, and one that its administrator brings. */
 public final class CertificateMethods implements MethodSet {

@@ -15,10 +15,15 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.cluster.join.JoinCheck;
-import org.quorate.api.cluster.join.JoinInformation;
-import org.quorate.api.cluster.join.JoinTokens;
-import org.quorate.api.pki.Fingerprint;
+import org.quorate.cluster.join.JoinCheck;
+import org.quorate.cluster.join.JoinInformation;
+import org.quorate.cluster.join.JoinTokens;
+import org.quorate.cluster.link.LinkOptions;
+import org.quorate.cluster.membership.Admission;
+import org.quorate.cluster.membership.ClusterFormation;
+import org.quorate.cluster.membership.JoinRequest;
+import org.quorate.cluster.membership.TokenAdmission;
+import org.quorate.cluster.pki.Fingerprint;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
@@ -26,19 +31,24 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 
 /** Joining a cluster: the newcomer's side, and the door that a member keeps. */
-final class JoinMethods implements MethodSet {
+public final class JoinMethods implements MethodSet {
+  private static final String TOKEN_JOIN = "/cluster/quorate/join";
   private static final Type SECRET = Type.matching("[0-9a-f]{64}");
 
   private final NodeName self;
-  private final Joining joining;
+  private final ClusterFormation formation;
   private final Admission admission;
-  private final TokenFile tokens;
+  private final TokenAdmission tokens;
   private final GuestConfigs guests;
 
-  JoinMethods(
-      NodeName self, Joining joining, Admission admission, TokenFile tokens, GuestConfigs guests) {
+  public JoinMethods(
+      NodeName self,
+      ClusterFormation formation,
+      Admission admission,
+      TokenAdmission tokens,
+      GuestConfigs guests) {
     this.self = self;
-    this.joining = joining;
+    this.formation = formation;
     this.admission = admission;
     this.tokens = tokens;
     this.guests = guests;
@@ -65,12 +75,12 @@ final class JoinMethods implements MethodSet {
             this::join),
         new Method(
             Verb.GET,
-            Entrance.DOOR,
+            TOKEN_JOIN,
             "Refuses with the reason when this node cannot join a cluster.",
             Parameters.none(),
             Permission.rootOnly(),
             call -> {
-              joining.requireAlone();
+              formation.requireCanJoin();
               return null;
             }),
         new Method(
@@ -82,7 +92,7 @@ final class JoinMethods implements MethodSet {
             call -> admit(call, call.optional("secret").map(Secret::of))),
         new Method(
             Verb.POST,
-            Entrance.DOOR,
+            TOKEN_JOIN,
             "What a node does that joins with a token; the joining node calls this.",
             applicant()
                 .required("node", Type.NODE, "Its name.")
@@ -91,7 +101,7 @@ final class JoinMethods implements MethodSet {
                 .optional("token", SECRET, "A token that was made for it.")
                 .build(),
             Permission.world(),
-            this::door),
+            this::joinWithToken),
         new Method(
             Verb.POST,
             "/cluster/quorate/join-token",
@@ -99,10 +109,8 @@ final class JoinMethods implements MethodSet {
             Parameters.none(),
             Permission.rootOnly(),
             call -> {
-              Map<String, Object> here = admission.information(self);
-              var unused = JoinInformation.text(here, Optional.empty()); // else no token is made
               Map<String, Object> told = new LinkedHashMap<>();
-              told.put("information", JoinInformation.text(here, Optional.of(tokens.make())));
+              told.put("information", tokens.issue(self));
               told.put("seconds", JoinTokens.LIFE.toSeconds());
               return told;
             }),
@@ -121,7 +129,7 @@ final class JoinMethods implements MethodSet {
         .optional("votes", ClusterConfigMethods.VOTES, "Its votes (default: 1).")
         .optional(
             "force", Type.BOOLEAN, "Take the place of a node of this name that is gone for good.")
-        .pattern(Links.NAMES, Type.text(512), "Its address on a Corosync link.");
+        .pattern(LinkOptions.NAMES, Type.text(512), "Its address on a Corosync link.");
   }
 
   private static Parameters.Builder applicant() {
@@ -134,10 +142,10 @@ final class JoinMethods implements MethodSet {
     if (call.optional("password").isEmpty() && call.optional("token").isEmpty()) {
       throw ApiException.parameter("password", "property is missing and it is not optional");
     }
-    SortedMap<Integer, LinkAddress> links = Links.parse(call.extra());
-    Links.requireLocal(links);
-    Joining.Wish wish =
-        new Joining.Wish(
+    SortedMap<Integer, LinkAddress> links = LinkOptions.parse(call.extra());
+    LinkOptions.requireLocal(links);
+    JoinRequest request =
+        new JoinRequest(
             call.string("hostname"),
             Fingerprint.parse(call.string("fingerprint")),
             Secret.of(call.optional("password").orElse("")),
@@ -146,9 +154,9 @@ final class JoinMethods implements MethodSet {
             call.optional("nodeid").map(Integer::parseInt),
             call.integer("votes", 1),
             call.flag("force", false));
-    joining.requireAlone();
+    formation.requireCanJoin();
     return call.tasks()
-        .start("clusterjoin", "", call.user(), log -> joining.run(wish, log))
+        .start("clusterjoin", "", call.user(), log -> formation.join(request, log))
         .toString();
   }
 
@@ -158,7 +166,7 @@ final class JoinMethods implements MethodSet {
       throw ApiException.failed(
           "the new node speaks a newer join procedure: update this cluster first");
     }
-    SortedMap<Integer, LinkAddress> links = Links.parse(call.extra());
+    SortedMap<Integer, LinkAddress> links = LinkOptions.parse(call.extra());
     if (links.isEmpty()) {
       call.optional("new_node_ip").ifPresent(ip -> links.put(0, new LinkAddress(ip)));
     }
@@ -176,41 +184,21 @@ final class JoinMethods implements MethodSet {
     }
   }
 
-  private @Nullable Object door(Call call) throws IOException, InterruptedException {
+  private @Nullable Object joinWithToken(Call call) throws IOException, InterruptedException {
     Secret secret = Secret.of(call.string("secret"));
     if (call.string("step").equals("leave")) {
       admission.withdraw(call.node(), secret);
       return null;
     }
     String token = call.optional("token").orElse("");
-    boolean known = admission.isExpected(call.node(), secret);
     if (call.string("step").equals("look")) {
-      requireKnown(known || tokens.has(token));
-      return sight();
+      tokens.authenticate(call.node(), secret, token);
+      return clusterDescription();
     }
-    Optional<JoinTokens.Token> taken = tokens.take(token);
-    requireKnown(known || taken.isPresent());
-    try {
-      return admit(call, Optional.of(secret));
-    } catch (IOException | RuntimeException refused) {
-      if (taken.isPresent()) {
-        tokens.giveBack(taken.get());
-      }
-      throw refused;
-    }
+    return tokens.redeem(call.node(), secret, token, () -> admit(call, Optional.of(secret)));
   }
 
-  private static void requireKnown(boolean known) {
-    if (!known) {
-      throw new ApiException(
-          401,
-          "the token is not known here, was used or is older than "
-              + JoinTokens.LIFE.toHours()
-              + " hours: make a new one with 'pvecm join-token'");
-    }
-  }
-
-  private Map<String, Object> sight() throws IOException {
+  private Map<String, Object> clusterDescription() throws IOException {
     Map<String, Object> seen = new LinkedHashMap<>();
     seen.put("apiversion", JoinCheck.API_VERSION);
     seen.put("information", admission.information(self));

@@ -1,3 +1,3 @@
-/** Making a cluster and joining one (spec: REST API, {@code /cluster/config/**}). */
+/** The API methods for cluster membership, links, the QDevice, clocks and certificates. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.cluster;

@@ -1,6 +1,5 @@
 package org.quorate.api.daemon;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,21 +39,15 @@ import org.quorate.api.bulk.ClusterShutdownMethods;
 import org.quorate.api.bulk.HaAbsence;
 import org.quorate.api.bulk.HaBulkControl;
 import org.quorate.api.ceph.CephMethods;
-import org.quorate.api.cluster.AuthorityMethods;
+import org.quorate.api.cluster.CertificateAuthorityMethods;
 import org.quorate.api.cluster.CertificateMethods;
+import org.quorate.api.cluster.ClockMethods;
 import org.quorate.api.cluster.ClusterConfigMethods;
-import org.quorate.api.cluster.ClusterFiles;
-import org.quorate.api.cluster.ConfigurationRenewal;
-import org.quorate.api.cluster.FileLocks;
+import org.quorate.api.cluster.JoinMethods;
 import org.quorate.api.cluster.LinkMethods;
-import org.quorate.api.cluster.MemberConfiguration;
-import org.quorate.api.cluster.SharedConfiguration;
-import org.quorate.api.cluster.clock.ClockOffset;
-import org.quorate.api.cluster.clock.ClockWatch;
-import org.quorate.api.cluster.departure.Departure;
-import org.quorate.api.cluster.witness.WitnessMethods;
-import org.quorate.api.cluster.witness.WitnessUpkeep;
-import org.quorate.api.cluster.witness.WitnessWatch;
+import org.quorate.api.cluster.MemberConfigurationMethods;
+import org.quorate.api.cluster.NodeReports;
+import org.quorate.api.cluster.QDeviceMethods;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.console.TicketMethods;
 import org.quorate.api.disks.DiskMethods;
@@ -82,9 +75,6 @@ import org.quorate.api.overview.ChangeMethods;
 import org.quorate.api.overview.ClusterMethods;
 import org.quorate.api.overview.ConfigNotices;
 import org.quorate.api.overview.ResourceVisibility;
-import org.quorate.api.pki.ClusterKeys;
-import org.quorate.api.pki.NodeCertificates;
-import org.quorate.api.pki.TicketKeyFiles;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.CapabilityMethods;
 import org.quorate.api.qemu.ClusterNodes;
@@ -106,6 +96,11 @@ import org.quorate.ceph.CephFile;
 import org.quorate.ceph.CephNode;
 import org.quorate.ceph.DaemonSafetyCheck;
 import org.quorate.ceph.MonitorStandbyService;
+import org.quorate.cluster.ClusterModule;
+import org.quorate.cluster.config.FileLocks;
+import org.quorate.cluster.options.OptionStore;
+import org.quorate.cluster.pki.TicketKeyFiles;
+import org.quorate.cluster.removal.NodeCleanup;
 import org.quorate.cluster.status.ChangeCounter;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.cluster.status.GuestConfigs;
@@ -139,7 +134,6 @@ import org.quorate.host.hardware.CustomCpuModels;
 import org.quorate.host.hardware.HostDevices;
 import org.quorate.host.network.WakeOnLan;
 import org.quorate.host.status.HostStatus;
-import org.quorate.host.system.Systemctl;
 import org.quorate.metrics.Metrics;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.InvalidInput;
@@ -189,13 +183,7 @@ public final class ApiDaemon implements AutoCloseable {
   private final Watch watch;
   private final StatusPublisher publisher;
   private final MetricStore history;
-  private final ConfigurationRenewal renewal;
-  private final WitnessUpkeep witness;
-  private final Closeable interrupted;
-  private final Closeable authorityKept;
-  private final ClockWatch clocks;
   private final MonitorStandbyService cephMonitors;
-  private final List<Thread> watching;
 
   /** Starts everything but HTTPS, which {@link #serve} opens when there are keys. */
   public ApiDaemon(ApiSettings settings) throws IOException {
@@ -284,9 +272,10 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(
         new MappingMethods(
             new RemovedObjects(tree, fileLocks::hold), server.mappings(), settings.node(), https));
-    methods.add(new WakeMethods(tree, new WakeOnLan(WakeOnLan.PORT)));
+    OptionStore options = new OptionStore(tree, fileLocks::hold);
+    methods.add(new WakeMethods(options, new WakeOnLan(WakeOnLan.PORT)));
     methods.add(new BatchMethods(this::table));
-    methods.add(new OptionMethods(tree, fileLocks::hold));
+    methods.add(new OptionMethods(options));
     methods.add(new TaskMethods(tasks));
     methods.add(new OperationMethods(journal, scheduler, tasks));
     methods.add(storageMethods);
@@ -315,53 +304,40 @@ public final class ApiDaemon implements AutoCloseable {
     methods.add(new ExportMethods(metrics.export()));
     SectionFile jobs = new SectionFile(tree, fileLocks::hold, "jobs.cfg");
     methods.addAll(AccessApi.methods(access, () -> clusterName(cluster)));
-    ClusterConfigMethods forming =
-        new ClusterConfigMethods(
-            ClusterFiles.OF_THIS_NODE,
-            new Systemctl(),
+    ClusterModule clustering =
+        new ClusterModule(
+            settings.node(),
+            settings.etcPve(),
+            settings.run().resolve("quorate"),
+            new NodeCleanup(tree, fileLocks::hold),
             clusterFs,
-            new ClusterKeys(settings.etcPve()),
-            settings.node(),
-            https::renew,
-            new Departure(tree, fileLocks::hold));
-    methods.add(forming);
-    methods.add(
-        new LinkMethods(
-            new SharedConfiguration(ClusterFiles.OF_THIS_NODE, clusterFs), https, settings.node()));
-    methods.add(
-        new CertificateMethods(
-            https::replaceCertificate,
-            new NodeCertificates(new ClusterKeys(settings.etcPve()), settings.node())));
-    AuthorityMethods authority =
-        new AuthorityMethods(
-            ClusterFiles.OF_THIS_NODE, clusterFs, settings.node(), https::authority, https, clock);
-    methods.add(authority);
-    methods.add(
-        new WitnessMethods(
-            new SharedConfiguration(ClusterFiles.OF_THIS_NODE, clusterFs),
-            ClusterFiles.OF_THIS_NODE.etcPve(),
-            ClusterFiles.OF_THIS_NODE.etcCorosync()));
-    witness =
-        new WitnessUpkeep(
-            ClusterFiles.OF_THIS_NODE.etcPve(),
-            ClusterFiles.OF_THIS_NODE.etcCorosync(),
-            new Systemctl());
-    clocks =
-        new ClockWatch(
-            settings.node(),
-            () -> otherMembers(cluster.info()),
-            https,
+            journal,
             clock,
-            (level, line) -> sayOfClocks(clusterFs, level, line));
-    methods.add(clocks);
-    methods.add(new MemberConfiguration(ClusterFiles.OF_THIS_NODE, clusterFs));
-    renewal =
-        new ConfigurationRenewal(
-            ClusterFiles.OF_THIS_NODE,
-            new Systemctl(),
-            clusterFs,
-            https::askAt,
-            settings.run().resolve("quorate"));
+            new ClusterModule.Transport(
+                https::renew,
+                https::authority,
+                () -> otherMembers(cluster.info()),
+                NodeReports.trust(https),
+                NodeReports.links(https),
+                NodeReports.clock(https),
+                NodeReports.configuration(https::askAt)),
+            line -> clusterLog(clusterFs, SYSLOG_ERROR, line));
+    methods.add(
+        new ClusterConfigMethods(
+            clustering.files(), settings.node(), clustering.formation(), clustering.admission()));
+    methods.add(
+        new JoinMethods(
+            settings.node(),
+            clustering.formation(),
+            clustering.admission(),
+            clustering.tokens(),
+            new GuestConfigs(clustering.files().etcPve())));
+    methods.add(new LinkMethods(clustering.links()));
+    methods.add(new CertificateMethods(https::replaceCertificate, clustering.certificates()));
+    methods.add(new CertificateAuthorityMethods(clustering.caRenewer()));
+    methods.add(new QDeviceMethods(clustering.qdevice()));
+    methods.add(new ClockMethods(clustering.clocks()));
+    methods.add(new MemberConfigurationMethods(clustering.memberConfiguration()));
     HaWiring ha =
         new HaWiring(
             settings, clusterFs, cluster, new MigrationObstacles(guests.migrationConditions()));
@@ -487,18 +463,14 @@ public final class ApiDaemon implements AutoCloseable {
             line -> clusterLog(clusterFs, SYSLOG_ERROR, line),
             line -> clusterLog(clusterFs, SYSLOG_INFO, line))
         .watch(scheduler, guests.pauses(), publisher::wake);
-    watching = List.of(WitnessWatch.start(settings.etcPve(), settings.node(), clusterFs));
+
     watch =
         clusterFs.watch(
             event -> {
               see(event, cluster, settings.node());
               changes.see(event);
             });
-    interrupted = forming.resume(text -> tasks.found(Set.of("clustercreate", "clusterjoin"), text));
-    authorityKept = authority.keep();
-    renewal.start();
-    witness.start();
-    clocks.start();
+    clustering.start(scheduler);
     cephMonitors.start();
     local =
         LocalServer.start(
@@ -650,17 +622,6 @@ public final class ApiDaemon implements AutoCloseable {
         .toList();
   }
 
-  private static void sayOfClocks(ClusterFsClient clusterFs, ClockOffset.Level level, String line) {
-    switch (level) {
-      case OK -> LOG.info("{}", line);
-      case WARNING -> LOG.warn("{}", line);
-      case ERROR -> {
-        LOG.error("{}", line);
-        clusterLog(clusterFs, SYSLOG_ERROR, line);
-      }
-    }
-  }
-
   private static CommandLines commands() {
     return ServiceLoader.load(CommandLines.class)
         .findFirst()
@@ -675,13 +636,9 @@ public final class ApiDaemon implements AutoCloseable {
   public void close() throws IOException {
     scheduler.close();
     journal.close();
-    renewal.close();
-    witness.close();
-    interrupted.close();
-    authorityKept.close();
-    clocks.close();
+
     cephMonitors.close();
-    watching.forEach(Thread::interrupt);
+
     watch.close();
 
     history.close();

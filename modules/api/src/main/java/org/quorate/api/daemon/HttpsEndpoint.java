@@ -21,10 +21,10 @@ import org.quorate.api.console.ConsoleBackend;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.forward.HttpsNodes;
-import org.quorate.api.pki.AuthorityRenewal;
-import org.quorate.api.pki.ClusterKeys;
-import org.quorate.api.pki.NodeTls;
 import org.quorate.api.rest.RestServer;
+import org.quorate.cluster.pki.CertificateAuthorityRenewal;
+import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.cluster.pki.NodeTls;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.model.InvalidInput;
@@ -117,8 +117,8 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   }
 
   /** Whom this node trusts and who vouches for it; empty while it has no certificate. */
-  Optional<AuthorityRenewal.Word> authority() {
-    return Optional.ofNullable(tls).flatMap(NodeTls::word);
+  Optional<CertificateAuthorityRenewal.TrustReport> authority() {
+    return Optional.ofNullable(tls).flatMap(NodeTls::trustReport);
   }
 
   @Override

@@ -31,7 +31,7 @@ import org.quorate.api.Request;
 import org.quorate.api.Upload;
 import org.quorate.api.Verb;
 import org.quorate.api.console.ConsoleBackend;
-import org.quorate.api.pki.NodeTls;
+import org.quorate.cluster.pki.NodeTls;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;

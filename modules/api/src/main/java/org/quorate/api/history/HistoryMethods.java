@@ -1,10 +1,7 @@
 package org.quorate.api.history;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.quorate.api.ApiException;
@@ -16,12 +13,11 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
+import org.quorate.cluster.history.ClusterFsStatus;
+import org.quorate.cluster.history.FileHistory;
+import org.quorate.cluster.history.FileRestore;
+import org.quorate.cluster.history.TreePath;
 import org.quorate.clusterfs.client.ClusterFsClient;
-import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.clusterfs.client.DatabaseSpace;
-import org.quorate.clusterfs.client.DiscardedMerge;
-import org.quorate.clusterfs.client.Durability;
-import org.quorate.clusterfs.client.WriteMetrics;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 
@@ -33,16 +29,16 @@ public final class HistoryMethods implements MethodSet {
   private static final int USUAL_LIMIT = 20;
   private static final String HISTORY = "/nodes/{node}/quorate/history";
 
-  private final ClusterFsClient clusterFs;
+  private final ClusterFsStatus status;
   private final NodeName me;
   private final FileHistory history;
-  private final Restoring restoring;
+  private final FileRestore restoring;
 
   public HistoryMethods(ClusterFsClient clusterFs, NodeName me, Path etcPve) {
-    this.clusterFs = clusterFs;
+    this.status = new ClusterFsStatus(clusterFs);
     this.me = me;
     this.history = new FileHistory(clusterFs);
-    this.restoring = new Restoring(clusterFs, etcPve);
+    this.restoring = new FileRestore(clusterFs, etcPve);
   }
 
   @Override
@@ -82,7 +78,7 @@ public final class HistoryMethods implements MethodSet {
             "How a node's cluster file system stands, and what it wrote in the last hour.",
             Parameters.none(),
             audit,
-            call -> status()));
+            call -> status.report()));
   }
 
   private void requireFile(Call call) {
@@ -107,63 +103,16 @@ public final class HistoryMethods implements MethodSet {
     }
     Optional<UnaryOperator<String>> view =
         withDifference ? ClusterFileView.content(call, path) : Optional.empty();
-    return history.limitedRows(path, limit, view, other -> ClusterFileView.mayAudit(call, other));
+    return history.limitedRows(
+        path,
+        ClusterFileView.isGuest(path),
+        limit,
+        view,
+        other -> ClusterFileView.mayAudit(call, other));
   }
 
   private Object restore(Call call) {
     String path = TreePath.of(call.string("path"), me);
     return restoring.restore(path, Long.parseLong(call.string("number")), call.user().toString());
-  }
-
-  private Map<String, Object> status() {
-    try {
-      ClusterInfo info = clusterFs.info();
-      Durability durability = clusterFs.durability();
-      WriteMetrics figures = clusterFs.figures();
-      Map<String, Object> out = new LinkedHashMap<>();
-      out.put("node", info.node().value());
-      out.put("cluster", info.cluster());
-      out.put("quorate", info.quorate() ? 1 : 0);
-      out.put("synced", info.synced() ? 1 : 0);
-      out.put("foreign", info.foreign() ? 1 : 0);
-      out.put("writable", durability.writable() ? 1 : 0);
-      out.put("majority", durability.majority() ? 1 : 0);
-      out.put("epoch", durability.epoch());
-      out.put("because", durability.because());
-      out.put("version", info.version());
-      out.put("seconds", figures.seconds());
-      out.put("transactions", figures.transactions());
-      out.put("row-bytes", figures.rowBytes());
-      out.put("disk-bytes", figures.diskBytes());
-      out.put("p50-micros", figures.p50Micros());
-      out.put("p99-micros", figures.p99Micros());
-      out.put("discarded", clusterFs.discarded().stream().map(HistoryMethods::row).toList());
-      clusterFs.space().ifPresent(space -> out.put("space", spaceRow(space)));
-      return out;
-    } catch (IOException failed) {
-      throw ApiException.failed(String.valueOf(failed.getMessage()));
-    }
-  }
-
-  private static Map<String, Object> spaceRow(DatabaseSpace space) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("level", space.level().word());
-    row.put("free-bytes", space.freeBytes());
-    row.put("total-bytes", space.totalBytes());
-    row.put("reserve-bytes", space.reserveBytes());
-    row.put("growth-bytes", space.growthBytes());
-    row.put("no-reserve", space.noReserve());
-    row.put("warning", space.warning());
-    return row;
-  }
-
-  private static Map<String, Object> row(DiscardedMerge merge) {
-    return Map.of(
-        "time",
-        merge.time().getEpochSecond(),
-        "changes",
-        merge.changes(),
-        "directory",
-        merge.directory());
   }
 }

@@ -1,6 +1,3 @@
-/**
- * What changed in {@code /etc/pve} on this node's record, taking a file back, and what
- * quorate-clusterfs writes.
- */
+/** The API methods for the change history of {@code /etc/pve}. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.history;

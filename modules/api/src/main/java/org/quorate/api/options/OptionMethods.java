@@ -12,24 +12,22 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
-import org.quorate.model.tree.FileLock;
-import org.quorate.model.tree.Tree;
+import org.quorate.cluster.options.OptionStore;
 
 /** {@code /cluster/options} in datacenter.cfg, and {@code /nodes/{node}/config}. */
 public final class OptionMethods implements MethodSet {
-  private static final String DATACENTER = "datacenter.cfg";
   private static final String CLUSTER = "/cluster/options";
   private static final String NODE = "/nodes/{node}/config";
   private static final Type LINE = Type.text(1024);
   private static final Type DESCRIPTION = Type.text(64 * 1024);
   private static final String[] PLACE = {"latitude", "longitude", "name"};
 
-  private final Options cluster;
-  private final Options node;
+  private final OptionSchema cluster;
+  private final OptionSchema node;
 
-  public OptionMethods(Tree tree, FileLock lock) {
+  public OptionMethods(OptionStore store) {
     cluster =
-        new Options(OptionView.DATACENTER, tree, lock)
+        new OptionSchema(OptionView.DATACENTER, store)
             .text("bwlimit", "Limits in KiB/s", "default", "clone", "migration", "move", "restore")
             .plain("consent-text", DESCRIPTION, "Shown before a login")
             .plain(
@@ -78,7 +76,7 @@ public final class OptionMethods implements MethodSet {
             .parts("user-tag-access", "Who may give which tags", "user-allow", "user-allow-list")
             .parts("webauthn", "A second factor", "rp", "id", "origin", "allow-subdomains");
     node =
-        new Options(OptionView.NODE, tree, lock)
+        new OptionSchema(OptionView.NODE, store)
             .plain("ballooning-target", Type.integer(0, 100), "Percent of memory to be used")
             .plain("description", DESCRIPTION, "Notes about the node")
             .parts("location", "Where the node stands", PLACE)
@@ -107,7 +105,7 @@ public final class OptionMethods implements MethodSet {
             "Change the cluster's options.",
             cluster.changes(),
             Permission.on("/", "Sys.Modify"),
-            call -> cluster.change(call, DATACENTER)),
+            call -> cluster.change(call, OptionStore.DATACENTER)),
         new Method(
             Verb.GET,
             NODE,
@@ -121,16 +119,12 @@ public final class OptionMethods implements MethodSet {
             "Change a node's options.",
             node.changes(),
             Permission.on("/", "Sys.Modify"),
-            call -> node.change(call, path(call))));
-  }
-
-  static String path(Call call) {
-    return "nodes/" + call.node() + "/config";
+            call -> node.change(call, OptionStore.pathOf(call.node()))));
   }
 
   /** What a login window and a console need is for every user. */
   private Object datacenter(Call call) throws IOException {
-    Map<String, Object> all = cluster.read(call, DATACENTER);
+    Map<String, Object> all = cluster.read(call, OptionStore.DATACENTER);
     if (!call.may("/", "Sys.Audit")) {
       all.keySet().retainAll(List.of("console", "keyboard", "language", "tag-style"));
     }
@@ -138,7 +132,7 @@ public final class OptionMethods implements MethodSet {
   }
 
   private Object ofNode(Call call) throws IOException {
-    Map<String, Object> all = node.read(call, path(call));
+    Map<String, Object> all = node.read(call, OptionStore.pathOf(call.node()));
     String only = call.optional("property").orElse("all");
     if (!only.equals("all")) {
       if (!node.has(only)) {

@@ -9,17 +9,17 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Target;
 import org.quorate.api.Verb;
+import org.quorate.cluster.options.OptionStore;
 import org.quorate.host.network.WakeOnLan;
-import org.quorate.model.tree.Tree;
 
 /** Wakes nodes that are off by the packet that their network card listens for. */
 public final class WakeMethods implements MethodSet {
 
-  private final Tree tree;
+  private final OptionStore options;
   private final WakeOnLan wakeOnLan;
 
-  public WakeMethods(Tree tree, WakeOnLan wakeOnLan) {
-    this.tree = tree;
+  public WakeMethods(OptionStore options, WakeOnLan wakeOnLan) {
+    this.options = options;
     this.wakeOnLan = wakeOnLan;
   }
 
@@ -38,9 +38,7 @@ public final class WakeMethods implements MethodSet {
 
   private Object wake(Call call) throws IOException {
     String option =
-        new OptionFile(tree.read(OptionMethods.path(call)).orElse(""))
-            .values()
-            .getOrDefault("wakeonlan", "");
+        options.read(OptionStore.pathOf(call.node())).values().getOrDefault("wakeonlan", "");
     return wakeOnLan.wake(call.node(), option);
   }
 }

@@ -1,3 +1,3 @@
-/** Files of options, a line each: those of the whole cluster and of a node. */
+/** The API methods for the options of the cluster and of its nodes. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.options;

@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.quorate.access.session.Sessions;
 import org.quorate.api.Dispatcher;
 import org.quorate.api.console.ConsoleOpener;
-import org.quorate.api.pki.NodeTls;
+import org.quorate.cluster.pki.NodeTls;
 
 /** The HTTPS server: the API below {@code /api2/}, the console at {@code /}. */
 public final class RestServer implements AutoCloseable {

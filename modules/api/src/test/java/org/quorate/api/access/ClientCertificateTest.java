@@ -14,7 +14,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.access.ldap.ClientCertificate;
-import org.quorate.api.pki.ClusterKeys;
+import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.model.NodeName;
 import org.quorate.model.tls.UnverifiedTls;
 

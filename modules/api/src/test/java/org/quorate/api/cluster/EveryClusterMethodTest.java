@@ -12,18 +12,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.AnyCalls;
+import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
-import org.quorate.api.cluster.departure.Departure;
-import org.quorate.api.cluster.link.LinkReport;
-import org.quorate.api.pki.ClusterKeys;
+import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.config.QuorumGuard;
+import org.quorate.cluster.config.SharedConfiguration;
+import org.quorate.cluster.link.ClusterLinks;
+import org.quorate.cluster.link.LinkReport;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
-import org.quorate.corosync.status.IsolationReason;
 import org.quorate.model.NodeName;
-import org.quorate.model.tree.Tree;
 import org.quorate.testing.Seeds;
 
 /**
@@ -60,28 +62,20 @@ class EveryClusterMethodTest {
   }
 
   private void search() {
-    ClusterConfigMethods forming =
-        new ClusterConfigMethods(
-            files,
-            new FakeHost(),
-            new ClusterState(this::info, () -> true),
-            new ClusterKeys(files.etcPve()),
-            SELF,
-            () -> {},
-            new Departure(new Tree(files.etcPve(), Tree.LIMIT), (file, edit) -> edit.call()),
-            new FakeNetwork(),
-            0,
-            new IsolationReason(files.database()));
+    MethodSet forming =
+        MembershipMethods.of(
+            files, new ClusterState(this::info, () -> true), SELF, files.database());
     LinkReport links =
         new LinkReport(
             new FakeNetwork().addresses(), 1, new TreeMap<>(Map.of(0, true)), new TreeMap<>());
     LinkMethods network =
         new LinkMethods(
-            new SharedConfiguration(
-                files, new QuorumGuard(files, new ClusterState(this::info, () -> true))),
-            (node, request) -> links.answer(),
-            SELF,
-            () -> links);
+            new ClusterLinks(
+                new SharedConfiguration(
+                    files, new QuorumGuard(files, new ClusterState(this::info, () -> true))),
+                node -> links.answer(),
+                SELF,
+                () -> links));
     assertThat(
             AnyCalls.defects(new MethodTable(List.of(forming, network)), root, Seeds.ofRun(), 40))
         .as(Seeds.replay(getClass()))

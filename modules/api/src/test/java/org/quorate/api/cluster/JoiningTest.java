@@ -24,10 +24,13 @@ import org.quorate.api.Permission;
 import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.cluster.departure.Departure;
-import org.quorate.api.pki.ClusterKeys;
-import org.quorate.api.pki.Fingerprint;
 import org.quorate.api.rest.TestNode;
+import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.membership.ClusterFormation;
+import org.quorate.cluster.membership.JoinRequest;
+import org.quorate.cluster.membership.JoinTokenFile;
+import org.quorate.cluster.pki.Fingerprint;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
@@ -36,7 +39,7 @@ import org.quorate.corosync.conf.NewCluster;
 import org.quorate.corosync.status.IsolationReason;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
-import org.quorate.model.tree.Tree;
+import org.quorate.operations.journal.Journal;
 
 /**
  * A node joins over the network: a real TLS server of the cluster, faked services on both sides.
@@ -68,17 +71,8 @@ class JoiningTest {
             "node1",
             cluster.etcPve(),
             clusterRoot.resolve("tasks"),
-            new ClusterConfigMethods(
-                cluster,
-                new FakeHost(),
-                state(() -> true, () -> clusterQuorate),
-                new ClusterKeys(cluster.etcPve()),
-                NODE1,
-                () -> {},
-                new Departure(new Tree(cluster.etcPve(), Tree.LIMIT), (file, edit) -> edit.call()),
-                new FakeNetwork(),
-                0,
-                new IsolationReason(clusterRoot)),
+            MembershipMethods.of(
+                cluster, state(() -> true, () -> clusterQuorate), NODE1, clusterRoot),
             () -> List.of(guestsOfTheCluster()));
   }
 
@@ -163,26 +157,27 @@ class JoiningTest {
 
   /** What the newcomer's daemon has; a new one is a daemon that was started again. */
   private final class Newcomer {
-    final Unfinished unfinished = new Unfinished(own.database());
-    final ClusterState state = state(() -> Files.exists(own.localConf()), () -> true);
-    final Membership membership;
-    final Joining joining;
-    final IsolationReason outside = new IsolationReason(own.database());
+    final Journal journal = Journal.in(own.database());
+    final ClusterFormation formation;
 
     Newcomer(NodeName self) {
-      membership =
-          new Membership(own, host, state, self, () -> host.log.add("new certificate"), unfinished);
-      joining = new Joining(own, self, network, member.port(), membership, unfinished, outside);
+      formation =
+          new ClusterFormation(
+              own,
+              host,
+              state(() -> Files.exists(own.localConf()), () -> true),
+              self,
+              () -> host.log.add("new certificate"),
+              network,
+              member.port(),
+              new IsolationReason(own.database()),
+              journal);
     }
 
-    Resumption resumption() {
-      return new Resumption(
-          own,
-          host,
-          unfinished,
-          new ClusterCreation(own, host, state, () -> {}, unfinished),
-          membership,
-          text -> {});
+    boolean recover() throws Exception {
+      formation.registerRecovery();
+      journal.recoverNow(ClusterFormation.KIND);
+      return journal.pending().isEmpty();
     }
   }
 
@@ -193,8 +188,8 @@ class JoiningTest {
   private void join(NodeName self, Fingerprint fingerprint, String password, Optional<String> token)
       throws Exception {
     new Newcomer(self)
-        .joining.run(
-            new Joining.Wish(
+        .formation.join(
+            new JoinRequest(
                 "127.0.0.1",
                 fingerprint,
                 Secret.of(password),
@@ -290,7 +285,7 @@ class JoiningTest {
 
   @Test
   void aTokenOpensTheDoorOnce() throws Exception {
-    String token = new TokenFile(cluster.etcPve(), InstantSource.system()).make();
+    String token = new JoinTokenFile(cluster.etcPve(), InstantSource.system()).make();
     join(NODE2, fingerprint(), "", Optional.of(token));
     assertThat(votes(NODE2)).isEqualTo(1);
     own.removeLocal();
@@ -322,10 +317,10 @@ class JoiningTest {
     guest(100);
     byte[] old = CorosyncConf.create(NewCluster.of("demo", NODE2, links("10.0.1.2"))).bytes();
     own.writeLocal(old, ClusterFiles.newAuthKey());
-    assertThatThrownBy(() -> new Newcomer(NODE2).joining.requireAlone())
+    assertThatThrownBy(() -> new Newcomer(NODE2).formation.requireCanJoin())
         .hasMessageContaining("already");
     var news = new IsolationReason(own.database()).becauseRemoved("removed");
-    new Newcomer(NODE2).joining.requireAlone();
+    new Newcomer(NODE2).formation.requireCanJoin();
 
     host.corosyncStarts = false;
     assertThatThrownBy(() -> join(NODE2, fingerprint(), TestNode.PASSWORD))
@@ -381,7 +376,7 @@ class JoiningTest {
       cut = true;
       mount();
       host.untilPowerCut = -1;
-      assertThat(new Newcomer(NODE2).resumption().look()).isTrue();
+      assertThat(new Newcomer(NODE2).recover()).isTrue();
       boolean in = Files.exists(own.localConf());
       assertThat(own.database().resolve("config.db")).hasContent(in ? "the cluster's" : "my own");
       assertThat(guestWhereItBelongs).exists();
@@ -392,7 +387,7 @@ class JoiningTest {
     }
     assertThat(votes(NODE2)).isEqualTo(1);
     assertThat(guestWhereItBelongs).exists();
-    assertThat(new Unfinished(own.database()).work()).isEmpty();
+    assertThat(own.database().resolve("quorate-unfinished")).doesNotExist();
     return cut;
   }
 }

@@ -40,6 +40,7 @@ import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.CephFile;
 import org.quorate.ceph.CephNode;
+import org.quorate.cluster.options.OptionStore;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupRunner;
@@ -185,7 +186,7 @@ class DisclosureTest {
             new ReportMethods(new Diagnostics(root, argv -> "output of " + argv.get(2))),
             new NetworkMethods(
                 new NetworkStatus(root, new NetworkFiles(root)), new NetworkFiles(root)),
-            new OptionMethods(tree, (file, edit) -> edit.call()),
+            new OptionMethods(new OptionStore(tree, (file, edit) -> edit.call())),
             new ConfigNotices(new HaFiles(tree)),
             new StorageMethods(
                 storages, NODE, tree, (file, edit) -> edit.call(), volume -> Optional.empty()),

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.AnyCalls;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
+import org.quorate.cluster.history.FileHistory;
+import org.quorate.cluster.history.FileRestore;
+import org.quorate.cluster.history.TreePath;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.Lines;
 import org.quorate.model.NodeName;
@@ -39,7 +42,7 @@ class HistoryMethodsTest {
   private ServerSocketChannel server;
   private ClusterFsClient client;
   private FileHistory history;
-  private Restoring restoring;
+  private FileRestore restoring;
 
   @BeforeEach
   void listen() throws IOException {
@@ -49,7 +52,7 @@ class HistoryMethodsTest {
     Thread.ofVirtual().start(this::serve);
     client = new ClusterFsClient(socket, Patience.LIMIT);
     history = new FileHistory(client);
-    restoring = new Restoring(client, dir);
+    restoring = new FileRestore(client, dir);
   }
 
   @AfterEach

@@ -20,6 +20,7 @@ import org.quorate.api.bulk.BatchMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.options.WakeMethods;
 import org.quorate.api.qemu.CapabilityMethods;
+import org.quorate.cluster.options.OptionStore;
 import org.quorate.host.command.HostCommands;
 import org.quorate.host.network.WakeOnLan;
 import org.quorate.host.system.Diagnostics;
@@ -43,9 +44,10 @@ class NodeToolsTest {
             List.of(
                 new ReportMethods(new Diagnostics(root, host)),
                 new CapabilityMethods(host, tree),
-                new WakeMethods(tree, new WakeOnLan(port)),
+                new WakeMethods(
+                    new OptionStore(tree, (file, edit) -> edit.call()), new WakeOnLan(port)),
                 new BatchMethods(() -> java.util.Objects.requireNonNull(table)),
-                new OptionMethods(tree, (file, edit) -> edit.call())));
+                new OptionMethods(new OptionStore(tree, (file, edit) -> edit.call()))));
     table = made;
     return made;
   }

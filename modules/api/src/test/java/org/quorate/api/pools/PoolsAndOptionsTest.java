@@ -21,6 +21,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
 import org.quorate.api.options.OptionMethods;
+import org.quorate.cluster.options.OptionStore;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 
@@ -47,7 +48,7 @@ class PoolsAndOptionsTest {
         new MethodTable(
             List.of(
                 new PoolMethods(users, new PoolEditor(users), call -> there),
-                new OptionMethods(tree, (file, edit) -> edit.call())));
+                new OptionMethods(new OptionStore(tree, (file, edit) -> edit.call()))));
   }
 
   private @Nullable Object call(Verb verb, String path, String... pairs) {

@@ -47,13 +47,14 @@ import org.quorate.api.metrics.MetricMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.overview.ClusterMethods;
 import org.quorate.api.overview.ResourceVisibility;
-import org.quorate.api.pki.ClusterKeys;
-import org.quorate.api.pki.NodeCertificates;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.CapabilityMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.CephFile;
 import org.quorate.ceph.CephNode;
+import org.quorate.cluster.options.OptionStore;
+import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.cluster.pki.NodeCertificates;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -145,7 +146,7 @@ class EveryMethodTest {
                 new SectionFile(tree, (file, edit) -> edit.call(), "jobs.cfg"),
                 InstantSource.system()),
             new MetricMethods(new MetricServers(tree, (file, edit) -> edit.call())),
-            new OptionMethods(tree, (file, edit) -> edit.call()),
+            new OptionMethods(new OptionStore(tree, (file, edit) -> edit.call())),
             new CephMethods(ceph, StorageMethods.storageFile(tree, (file, edit) -> edit.call())),
             new CertificateMethods(
                 List::of, new NodeCertificates(new ClusterKeys(etcPve), new NodeName("node1"))),

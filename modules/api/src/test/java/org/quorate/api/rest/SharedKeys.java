@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
-import org.quorate.api.pki.ClusterKeys;
+import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.model.NodeName;
 
 /**

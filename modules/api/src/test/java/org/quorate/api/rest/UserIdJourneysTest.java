@@ -31,7 +31,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
-import org.quorate.api.pki.ClusterKeys;
+import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.testing.Seeds;

@@ -13,10 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.quorate.api.pki.ClusterKeys;
-import org.quorate.api.pki.NodeTls;
 import org.quorate.api.rest.ServerTls;
 import org.quorate.bench.node.HttpsConnection.Reply;
+import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.cluster.pki.NodeTls;
 import org.quorate.model.NodeName;
 
 /**

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.quorate.api.pki.ClusterKeys;
+import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.clone.Clones;

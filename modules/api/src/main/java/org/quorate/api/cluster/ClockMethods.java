@@ -1,0 +1,31 @@
+package org.quorate.api.cluster;
+
+import java.util.List;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Verb;
+import org.quorate.cluster.clock.ClockMonitor;
+
+/** The clock offsets between the nodes. */
+public final class ClockMethods implements MethodSet {
+
+  private final ClockMonitor clocks;
+
+  public ClockMethods(ClockMonitor clocks) {
+    this.clocks = clocks;
+  }
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.GET,
+            "/nodes/{node}/quorate/clock",
+            "A node's clock, and how far the other nodes' are from it.",
+            Parameters.none(),
+            Permission.on("/nodes/{node}", "Sys.Audit"),
+            call -> clocks.report()));
+  }
+}

@@ -1,0 +1,87 @@
+package org.quorate.api.cluster;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.cluster.qdevice.QDeviceSetup;
+import org.quorate.operations.tasks.TaskBody;
+
+/** {@code /cluster/config/qdevice}: the witness of this cluster. */
+public final class QDeviceMethods implements MethodSet {
+  private static final String PATH = "/cluster/config/qdevice";
+
+  private final QDeviceSetup qdevice;
+
+  public QDeviceMethods(QDeviceSetup qdevice) {
+    this.qdevice = qdevice;
+  }
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.GET,
+            PATH,
+            "How this node's quorum device is doing.",
+            Parameters.none(),
+            Permission.on("/", "Sys.Audit"),
+            call -> qdevice.status()),
+        new Method(
+            Verb.POST,
+            PATH,
+            "Give the cluster a witness: a host that runs corosync-qnetd.",
+            Parameters.builder()
+                .required("address", Type.text(1, 254), "The witness, by name or address")
+                .optional("force", Type.BOOLEAN, "Also for an odd number of nodes")
+                .optional("network", Type.text(64), "Reach it from this node's address in there")
+                .optional("manual", Type.BOOLEAN, "Without ssh: say what to paste there")
+                .optional("authority", Type.text(64 << 10), "What the first command printed")
+                .optional("certificate", Type.text(64 << 10), "What the second command printed")
+                .build(),
+            Permission.rootOnly(),
+            this::setUp),
+        new Method(
+            Verb.DELETE,
+            PATH,
+            "Go on without the witness.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            call -> remove()));
+  }
+
+  private Object setUp(Call call) throws IOException, InterruptedException {
+    QDeviceSetup.Request request =
+        new QDeviceSetup.Request(
+            call.string("address"),
+            call.optional("network"),
+            call.flag("force", false),
+            call.flag("manual", false),
+            call.optional("authority"),
+            call.optional("certificate"));
+    return switch (qdevice.setUp(request)) {
+      case QDeviceSetup.Step.Done(String address) -> Map.of("done", address);
+      case QDeviceSetup.Step.OverSsh(TaskBody work) ->
+          call.tasks().start("qdevicesetup", "", call.user(), work).toString();
+      case QDeviceSetup.Step.Manual(String command, String answer) -> {
+        Map<String, Object> step = new LinkedHashMap<>();
+        step.put("paste", command);
+        step.put("answer", answer);
+        yield step;
+      }
+    };
+  }
+
+  private @Nullable Object remove() throws IOException, InterruptedException {
+    qdevice.remove();
+    return null;
+  }
+}

@@ -1,3 +1,0 @@
-/** How far the clocks of hosts are apart. Nothing that keeps guests safe depends on it. */
-@org.jspecify.annotations.NullMarked
-package org.quorate.api.cluster.clock;

@@ -1,0 +1,155 @@
+package org.quorate.api.options;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.Parameters;
+import org.quorate.api.Type;
+import org.quorate.api.disclosure.OptionView;
+import org.quorate.cluster.options.OptionFile;
+import org.quorate.cluster.options.OptionStore;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.config.PropertyString;
+import org.quorate.model.tree.TextDigest;
+
+/** Which options a file may have, and how they are shown and changed. */
+final class OptionSchema {
+  private static final String DELETE = "delete";
+  private static final String DIGEST = "digest";
+
+  /**
+   * One option.
+   *
+   * @param parts the keys of a value that has several; empty for a plain one
+   * @param whole the value's parts are shown as one text
+   */
+  private record Option(String name, Type type, List<String> parts, boolean whole) {}
+
+  private final OptionView view;
+  private final OptionStore store;
+  private final Map<String, Option> known = new LinkedHashMap<>();
+  private final Parameters.Builder parameters = Parameters.builder();
+  private @Nullable Pattern families;
+
+  OptionSchema(OptionView view, OptionStore store) {
+    this.view = view;
+    this.store = store;
+  }
+
+  OptionSchema plain(String name, Type type, String description) {
+    known.put(name, new Option(name, type, List.of(), true));
+    parameters.optional(name, type, description);
+    return this;
+  }
+
+  /**
+   * An option of several parts.
+   *
+   * @param parts the first may stand without its key
+   */
+  OptionSchema parts(String name, String description, String... parts) {
+    known.put(name, new Option(name, Type.text(4096), List.of(parts), false));
+    parameters.optional(name, Type.text(4096), description);
+    return this;
+  }
+
+  /** As {@link #parts}, shown as the text that stands in the file. */
+  OptionSchema text(String name, String description, String... parts) {
+    known.put(name, new Option(name, Type.text(4096), List.of(parts), true));
+    parameters.optional(name, Type.text(4096), description);
+    return this;
+  }
+
+  /** Options that are kept for others, and not looked into. */
+  OptionSchema kept(String names, String description) {
+    families = Pattern.compile(names);
+    parameters.pattern(names, Type.text(4096), description);
+    return this;
+  }
+
+  boolean has(String name) {
+    return known.containsKey(name) || families != null && families.matcher(name).matches();
+  }
+
+  Parameters changes() {
+    return parameters
+        .optional(DELETE, Type.LIST, "Options to go back to their defaults")
+        .optional(DIGEST, Type.text(64), "Fail unless the file still has this digest")
+        .build();
+  }
+
+  Map<String, Object> read(Call call, String path) throws IOException {
+    OptionFile file = store.read(path);
+    Map<String, Object> out = new LinkedHashMap<>();
+    view.shown(call, file.values()).forEach((name, value) -> out.put(name, shown(name, value)));
+    out.put(DIGEST, TextDigest.of(file.text()));
+    return out;
+  }
+
+  private Object shown(String name, String value) {
+    Option option = known.get(name);
+    if (option == null) {
+      return value;
+    }
+    if (!option.parts().isEmpty() && !option.whole()) {
+      try {
+        return PropertyString.parse(value, option.parts().getFirst()).asMap();
+      } catch (InvalidInput damaged) {
+        return value;
+      }
+    }
+    boolean number = option.type() instanceof Type.Whole || option.type() instanceof Type.Bool;
+    return number && option.type().refusal(value).isEmpty()
+        ? (Object) Long.valueOf(option.type().normal(value))
+        : value;
+  }
+
+  @Nullable Object change(Call call, String path) {
+    Map<String, String> set = new LinkedHashMap<>(call.all());
+    set.remove(DELETE);
+    set.remove(DIGEST);
+    set.remove("node");
+    set.forEach(this::check);
+    Set<String> gone = new TreeSet<>(call.list(DELETE));
+    for (String name : gone) {
+      if (!has(name)) {
+        throw ApiException.parameter(DELETE, "there is no option '" + name + "'");
+      }
+      if (set.containsKey(name)) {
+        throw ApiException.parameter(DELETE, "'" + name + "' is set and deleted at once");
+      }
+    }
+    store.update(path, set, gone, call.optional(DIGEST), view::toStore);
+    return null;
+  }
+
+  private void check(String name, String value) {
+    boolean lines = name.equals(OptionFile.DESCRIPTION);
+    if (!lines && (value.isBlank() || value.chars().anyMatch(Character::isISOControl))) {
+      throw ApiException.parameter(name, "one line of text is needed; delete takes an option away");
+    }
+    Option option = known.get(name);
+    if (option == null || option.parts().isEmpty()) {
+      return;
+    }
+    Set<String> others;
+    try {
+      others =
+          new TreeSet<>(PropertyString.parse(value, option.parts().getFirst()).asMap().keySet());
+    } catch (InvalidInput refused) {
+      throw ApiException.parameter(name, String.valueOf(refused.getMessage()));
+    }
+    others.removeAll(option.parts());
+    if (!others.isEmpty()) {
+      throw ApiException.parameter(
+          name, "'" + others.iterator().next() + "' is unknown: use " + option.parts());
+    }
+  }
+}

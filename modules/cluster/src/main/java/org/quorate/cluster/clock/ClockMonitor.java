@@ -1,0 +1,176 @@
+package org.quorate.cluster.clock;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.quorate.cluster.remote.NodeQuery;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures how far the other nodes' clocks are from this one's. Logs, tickets and certificates need
+ * clocks that agree; nothing that keeps guests safe does.
+ */
+public final class ClockMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(ClockMonitor.class);
+
+  /** Clocks drift slowly, and a step is no emergency. */
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(30);
+
+  private static final Duration FIRST_LOOK = Duration.ofSeconds(5);
+
+  /** A question after another has its connection already. */
+  private static final int QUESTIONS = 2;
+
+  private static final String TIME = "time-ms";
+
+  private final NodeName self;
+  private final Supplier<List<NodeName>> members;
+  private final NodeQuery others;
+  private final InstantSource clock;
+  private final BiConsumer<ClockOffset.Level, String> log;
+
+  /** As last measured; replaced as a whole by each look. */
+  private volatile SortedMap<NodeName, ClockOffset> offsets = new TreeMap<>();
+
+  /** What was said of each node; only a change is said again. */
+  private Map<NodeName, ClockOffset.Level> said = Map.of();
+
+  /**
+   * @param members the other nodes that are there
+   * @param log hears of clocks that became wrong, or right again
+   */
+  public ClockMonitor(
+      NodeName self,
+      Supplier<List<NodeName>> members,
+      NodeQuery others,
+      InstantSource clock,
+      BiConsumer<ClockOffset.Level, String> log) {
+    this.self = self;
+    this.members = members;
+    this.others = others;
+    this.clock = clock;
+    this.log = log;
+  }
+
+  /** Measures once, and tells the log what changed. */
+  void look() throws InterruptedException {
+    List<NodeName> present = members.get();
+    SortedMap<NodeName, ClockOffset> measured = new TreeMap<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<Optional<ClockOffset>>> answers =
+          threads.invokeAll(
+              present.stream()
+                  .map(node -> (Callable<Optional<ClockOffset>>) () -> measure(node))
+                  .toList());
+      for (int i = 0; i < present.size(); i++) {
+        NodeName node = present.get(i);
+        answers.get(i).resultNow().ifPresent(offset -> measured.put(node, offset));
+      }
+    }
+    offsets = Collections.unmodifiableSortedMap(measured);
+    tell();
+  }
+
+  private Optional<ClockOffset> measure(NodeName node) {
+    Optional<ClockOffset> best = Optional.empty();
+    for (int question = 0; question < QUESTIONS; question++) {
+      long asked = clock.millis();
+      long began = System.nanoTime();
+      try {
+        Object answer = others.ask(node);
+        long took = (System.nanoTime() - began) / 1_000_000;
+        if (answer instanceof Map<?, ?> told && told.get(TIME) instanceof Number theirs) {
+          ClockOffset offset = ClockOffset.measured(asked, took, theirs.longValue(), 1);
+          best = Optional.of(best.map(offset::orBetter).orElse(offset));
+        }
+      } catch (IOException away) {
+        LOG.debug("the clock of {}: {}", node, away.getMessage()); // an older or a foreign node
+        return best;
+      }
+    }
+    return best;
+  }
+
+  private void tell() {
+    Map<NodeName, ClockOffset.Level> now = new TreeMap<>();
+    for (ClockFinding finding : findings()) {
+      now.put(finding.node(), finding.level());
+      if (said.get(finding.node()) != finding.level()) {
+        log.accept(finding.level(), finding.sentence());
+      }
+    }
+    said.keySet().stream()
+        .filter(node -> !now.containsKey(node))
+        .forEach(node -> log.accept(ClockOffset.Level.OK, "the clock of " + node + " is right"));
+    said = now;
+  }
+
+  private List<ClockFinding> findings() {
+    return ClockFinding.of(self, offsets);
+  }
+
+  /** This node's time and the last measurements, as the API and other nodes read them. */
+  public Map<String, Object> report() {
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put(TIME, clock.millis());
+    answer.put(
+        "others",
+        offsets.entrySet().stream()
+            .map(
+                other ->
+                    Map.of(
+                        "node",
+                        other.getKey().value(),
+                        "ahead-ms",
+                        other.getValue().aheadMs(),
+                        "error-ms",
+                        other.getValue().errorMs()))
+            .toList());
+    answer.put(
+        "findings",
+        findings().stream()
+            .map(
+                finding ->
+                    Map.of(
+                        "node",
+                        finding.node().value(),
+                        "level",
+                        finding.level().label(),
+                        "text",
+                        finding.sentence()))
+            .toList());
+    return answer;
+  }
+
+  public void schedule(Scheduler scheduler) {
+    var unused =
+        scheduler.after(
+            "clock-monitor",
+            FIRST_LOOK,
+            LOOK_EVERY,
+            () -> {
+              try {
+                look();
+              } catch (Refused away) {
+                LOG.debug("clocks are not compared: {}", away.getMessage());
+              }
+            });
+  }
+}

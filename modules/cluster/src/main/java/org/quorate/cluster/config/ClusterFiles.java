@@ -1,0 +1,186 @@
+package org.quorate.cluster.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * The files that make a node a member.
+ *
+ * @param etcPve /etc/pve
+ * @param etcCorosync /etc/corosync
+ * @param database /var/lib/pve-cluster
+ */
+public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
+  /** corosync-keygen(8) makes 2048 bits; corosync refuses fewer than 1024. */
+  private static final int AUTH_KEY_BYTES = 256;
+
+  /** For root's eyes only. */
+  public static final Set<PosixFilePermission> SECRET =
+      PosixFilePermissions.fromString("r--------");
+
+  private static final List<String> DATABASE =
+      List.of("config.db", "config.db-wal", "config.db-shm");
+
+  /** In a backup: the node's database is complete there. */
+  private static final String ALL_AWAY = "complete";
+
+  /** In a backup: what is in the database's place by now is the node's own. */
+  private static final String CLEARED = "returning";
+
+  private static final Set<PosixFilePermission> PUBLIC =
+      PosixFilePermissions.fromString("rw-r--r--");
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+
+  public static final ClusterFiles OF_THIS_NODE =
+      new ClusterFiles(
+          Path.of("/etc/pve"), Path.of("/etc/corosync"), Path.of("/var/lib/pve-cluster"));
+
+  public Path sharedConf() {
+    return etcPve.resolve("corosync.conf");
+  }
+
+  public Path localConf() {
+    return etcCorosync.resolve("corosync.conf");
+  }
+
+  public Path authKey() {
+    return etcCorosync.resolve("authkey");
+  }
+
+  /** The cluster's configuration as this node knows it: the shared one, else Corosync's own. */
+  public Optional<CorosyncConf> conf() throws IOException {
+    for (Path file : new Path[] {sharedConf(), localConf()}) {
+      if (Files.exists(file)) {
+        return Optional.of(CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(file)))
+            .filter(conf -> !conf.isExample());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** What Corosync itself reads; empty on a node without cluster. */
+  public Optional<byte[]> local() throws IOException {
+    try {
+      return Optional.of(ReadLimit.DEFAULT.readBytes(localConf()));
+    } catch (NoSuchFileException alone) {
+      return Optional.empty();
+    }
+  }
+
+  /** The cluster for which this node's Corosync is set up. */
+  public Optional<CorosyncConf> localCluster() throws IOException {
+    return local().map(CorosyncConf::parse).filter(conf -> !conf.isExample());
+  }
+
+  /**
+   * Gives Corosync another configuration.
+   *
+   * @param version of the present one
+   * @return where the present one is kept
+   */
+  public Path replaceLocal(long version, byte[] conf) throws IOException {
+    Path kept = etcCorosync.resolve("corosync.conf.version-" + Long.toUnsignedString(version));
+    Files.copy(localConf(), kept, StandardCopyOption.REPLACE_EXISTING);
+    DurableFile.write(localConf(), conf, PUBLIC);
+    return kept;
+  }
+
+  /** For a new cluster. Changes of a running one go through {@link QuorumGuard}. */
+  public void writeShared(CorosyncConf conf) throws IOException {
+    DurableFile.writeReplicated(sharedConf(), conf.bytes());
+  }
+
+  public void writeLocal(byte[] conf, byte[] authKey) throws IOException {
+    Files.createDirectories(etcCorosync);
+    DurableFile.write(authKey(), authKey, SECRET);
+    DurableFile.write(localConf(), conf, PUBLIC);
+  }
+
+  /** Takes the node out of Corosync's hands; its key goes too. */
+  public void removeLocal() throws IOException {
+    Files.deleteIfExists(localConf());
+    Files.deleteIfExists(authKey());
+  }
+
+  /** A key for Corosync, as corosync-keygen(8) makes it. */
+  public static byte[] newAuthKey() {
+    byte[] key = new byte[AUTH_KEY_BYTES];
+    new SecureRandom().nextBytes(key);
+    return key;
+  }
+
+  /** Where a node's own files go that joins a cluster. */
+  public Path backupFor(Instant now) {
+    return database.resolve("backup").resolve("before-join-" + STAMP.format(now));
+  }
+
+  /** Puts the configuration of a cluster away that does not have this node any more. */
+  public void putMembershipAway(Path backup) throws IOException {
+    Files.createDirectories(backup);
+    for (Path file : List.of(authKey(), localConf())) {
+      if (Files.exists(file)) {
+        Files.copy(file, backup.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+    removeLocal();
+  }
+
+  /** Brings back what {@link #putMembershipAway} put away; returns whether there was anything. */
+  public boolean bringMembershipBack(Path backup) throws IOException {
+    Path conf = backup.resolve(localConf().getFileName());
+    Path key = backup.resolve(authKey().getFileName());
+    if (!Files.exists(conf) || !Files.exists(key)) {
+      return false;
+    }
+    writeLocal(ReadLimit.DEFAULT.readBytes(conf), ReadLimit.DEFAULT.readBytes(key));
+    return true;
+  }
+
+  /**
+   * Puts the node's own database away: it gets the cluster's. May be called again after a crash.
+   */
+  public void putDatabaseAway(Path backup) throws IOException {
+    Files.createDirectories(backup);
+    if (!Files.exists(backup.resolve(ALL_AWAY))) {
+      moveDatabase(database, backup);
+      Files.createFile(backup.resolve(ALL_AWAY));
+    }
+  }
+
+  /** Brings back what {@link #putDatabaseAway} put away. May be called again after a crash. */
+  public void bringDatabaseBack(Path backup) throws IOException {
+    if (Files.exists(backup.resolve(ALL_AWAY)) && !Files.exists(backup.resolve(CLEARED))) {
+      for (String name : DATABASE) {
+        Files.deleteIfExists(database.resolve(name)); // the cluster's
+      }
+      Files.createFile(backup.resolve(CLEARED));
+    }
+    moveDatabase(backup, database);
+    Files.deleteIfExists(backup.resolve(ALL_AWAY));
+    Files.deleteIfExists(backup.resolve(CLEARED));
+  }
+
+  private static void moveDatabase(Path from, Path to) throws IOException {
+    for (String name : DATABASE) {
+      if (Files.exists(from.resolve(name))) {
+        Files.move(from.resolve(name), to.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+  }
+}

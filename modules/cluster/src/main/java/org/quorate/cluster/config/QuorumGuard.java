@@ -1,0 +1,106 @@
+package org.quorate.cluster.config;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.QuorumRules;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.tree.Tree;
+
+/**
+ * Writes every change of a running cluster's corosync.conf, and refuses one after which the nodes
+ * that are online have no quorum. A witness counts only if it votes now and is kept.
+ *
+ * <p>Two changes cannot be made without losing quorum for a while: adding a node that votes before
+ * it has joined, when no other node is missing, and any change while quorum rests on 'pvecm
+ * expected'. They are allowed unless HA guests would be killed.
+ */
+public final class QuorumGuard {
+  /** The cluster lock for changes of corosync.conf. */
+  public static final String LOCK = "file-corosync_conf";
+
+  private final ClusterFiles files;
+  private final ClusterState state;
+  private final BooleanSupplier witnessVotes;
+
+  public QuorumGuard(ClusterFiles files, ClusterState state) {
+    this(files, state, () -> QDeviceVote.ofThisNode().orElse(false));
+  }
+
+  public QuorumGuard(ClusterFiles files, ClusterState state, BooleanSupplier witnessVotes) {
+    this.files = files;
+    this.state = state;
+    this.witnessVotes = witnessVotes;
+  }
+
+  /**
+   * Replaces the shared configuration. Call it with the configuration's lock held.
+   *
+   * @return a warning if quorum is lost for a while
+   * @throws Refused if the change is refused; nothing was written then
+   */
+  public Optional<String> write(CorosyncConf changed) throws IOException {
+    Optional<String> warning = check(files.conf().orElse(changed), changed);
+    files.writeShared(changed);
+    return warning;
+  }
+
+  private Optional<String> check(CorosyncConf before, CorosyncConf after) throws IOException {
+    List<NodeName> online =
+        state.now().nodes().stream().filter(ClusterNode::member).map(ClusterNode::name).toList();
+    Votes votes = Votes.parse(after.text());
+    if (votes.count(online, false).isQuorate()) {
+      return Optional.empty();
+    }
+    boolean voting = before.deviceVotes() > 0 && witnessVotes.getAsBoolean();
+    boolean counted = voting && before.witness().equals(after.witness());
+    QuorumRules.Count count = votes.count(online, counted);
+    if (count.isQuorate()) {
+      return Optional.empty();
+    }
+    String loss =
+        "the nodes that are online (%s) would have %d of the %d votes needed for quorum"
+            .formatted(names(online), count.votes(), count.quorum());
+    List<NodeName> offline =
+        before.nodes().stream().map(ConfNode::name).filter(n -> !online.contains(n)).toList();
+    boolean overridden = !Votes.parse(before.text()).count(online, voting).isQuorate();
+    if (!offline.isEmpty() && !overridden) {
+      throw new Refused(
+          ("cannot change the cluster's votes: %s. Bring %s back first; remove a node that is gone"
+                  + " for good with 'pvecm delnode %s'")
+              .formatted(loss, names(offline), offline.getFirst()));
+    }
+    if (hasHaGuests(online)) {
+      throw new Refused(
+          "cannot change the cluster's votes: "
+              + loss
+              + ", and would lose their HA guests. Run 'ha-manager crm-command disarm-ha freeze'"
+              + " first");
+    }
+    return Optional.of(
+        overridden
+            ? "the change resets the expected votes: run 'pvecm expected %d' again to keep quorum"
+                .formatted(votes.count(online, false).votes())
+            : "the cluster has no quorum until the new node has joined");
+  }
+
+  private boolean hasHaGuests(List<NodeName> online) throws IOException {
+    try (Tree tree = new Tree(files.etcPve(), Tree.LIMIT)) {
+      ManagerStatus status = new HaFiles(tree).managerStatus();
+      return !status.isDisarmed() && online.stream().anyMatch(node -> status.active(node) > 0);
+    }
+  }
+
+  private static String names(List<NodeName> nodes) {
+    return nodes.stream().map(NodeName::value).collect(Collectors.joining(", "));
+  }
+}

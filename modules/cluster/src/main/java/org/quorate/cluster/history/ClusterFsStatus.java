@@ -1,0 +1,74 @@
+package org.quorate.cluster.history;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.DatabaseSpace;
+import org.quorate.clusterfs.client.DiscardedMerge;
+import org.quorate.clusterfs.client.Durability;
+import org.quorate.clusterfs.client.WriteMetrics;
+import org.quorate.model.Refused;
+
+/** The state of this node's cluster file system and its recent writes. */
+public final class ClusterFsStatus {
+
+  private final ClusterFsClient clusterFs;
+
+  public ClusterFsStatus(ClusterFsClient clusterFs) {
+    this.clusterFs = clusterFs;
+  }
+
+  public Map<String, Object> report() {
+    try {
+      ClusterInfo info = clusterFs.info();
+      Durability durability = clusterFs.durability();
+      WriteMetrics figures = clusterFs.figures();
+      Map<String, Object> out = new LinkedHashMap<>();
+      out.put("node", info.node().value());
+      out.put("cluster", info.cluster());
+      out.put("quorate", info.quorate() ? 1 : 0);
+      out.put("synced", info.synced() ? 1 : 0);
+      out.put("foreign", info.foreign() ? 1 : 0);
+      out.put("writable", durability.writable() ? 1 : 0);
+      out.put("majority", durability.majority() ? 1 : 0);
+      out.put("epoch", durability.epoch());
+      out.put("because", durability.because());
+      out.put("version", info.version());
+      out.put("seconds", figures.seconds());
+      out.put("transactions", figures.transactions());
+      out.put("row-bytes", figures.rowBytes());
+      out.put("disk-bytes", figures.diskBytes());
+      out.put("p50-micros", figures.p50Micros());
+      out.put("p99-micros", figures.p99Micros());
+      out.put("discarded", clusterFs.discarded().stream().map(ClusterFsStatus::row).toList());
+      clusterFs.space().ifPresent(space -> out.put("space", spaceRow(space)));
+      return out;
+    } catch (IOException failed) {
+      throw new Refused(String.valueOf(failed.getMessage()));
+    }
+  }
+
+  private static Map<String, Object> spaceRow(DatabaseSpace space) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("level", space.level().word());
+    row.put("free-bytes", space.freeBytes());
+    row.put("total-bytes", space.totalBytes());
+    row.put("reserve-bytes", space.reserveBytes());
+    row.put("growth-bytes", space.growthBytes());
+    row.put("no-reserve", space.noReserve());
+    row.put("warning", space.warning());
+    return row;
+  }
+
+  private static Map<String, Object> row(DiscardedMerge merge) {
+    return Map.of(
+        "time",
+        merge.time().getEpochSecond(),
+        "changes",
+        merge.changes(),
+        "directory",
+        merge.directory());
+  }
+}

@@ -1,0 +1,201 @@
+package org.quorate.cluster.join;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.quorate.cluster.clock.ClockOffset;
+import org.quorate.corosync.conf.LinkAddress;
+import org.quorate.model.NodeName;
+
+/**
+ * What speaks against a node's joining a cluster, judged before anything is changed.
+ *
+ * @param newcomer the node
+ * @param cluster as one of its members describes it
+ * @param clock the member's, as the node sees it
+ * @param silent each link's addresses of members that did not answer the node on it
+ */
+public record JoinCheck(
+    Newcomer newcomer, Cluster cluster, ClockOffset clock, Map<Integer, Set<String>> silent) {
+  /** The version of the join procedure that is spoken here: 1 since there are links. */
+  public static final int API_VERSION = 1;
+
+  /**
+   * Who wants to join.
+   *
+   * @param replaces it takes the place of a node of its name that is gone for good
+   * @param guests numbers of the guests it has
+   */
+  public record Newcomer(
+      NodeName name,
+      SortedMap<Integer, LinkAddress> links,
+      Optional<Integer> nodeId,
+      boolean replaces,
+      Set<Integer> guests) {}
+
+  /** Where it wants to go. */
+  public record Cluster(int apiVersion, List<Member> members, Set<Integer> guests) {
+    /** Each link's addresses of its members. */
+    public SortedMap<Integer, List<String>> links() {
+      SortedMap<Integer, List<String>> links = new TreeMap<>();
+      members.forEach(
+          member ->
+              member
+                  .links()
+                  .forEach(
+                      (link, address) ->
+                          links.computeIfAbsent(link, none -> new ArrayList<>()).add(address)));
+      return links;
+    }
+  }
+
+  /** One of its members. */
+  public record Member(String name, String nodeId, SortedMap<Integer, String> links) {}
+
+  /**
+   * Something to know.
+   *
+   * @param refuses whether the node must not join like this
+   */
+  public record Finding(boolean refuses, String sentence) {}
+
+  /** Everything at once, so that nobody mends one thing only to hear of the next. */
+  public List<Finding> findings() {
+    List<Finding> found = new ArrayList<>();
+    version(found);
+    identity(found);
+    links(found);
+    clocks(found);
+    SortedSet<Integer> twice = new TreeSet<>(newcomer.guests());
+    twice.retainAll(cluster.guests());
+    if (!twice.isEmpty()) {
+      refuse(
+          found,
+          "the guests "
+              + text(twice)
+              + " exist here and in the cluster: give those of this node other numbers, or remove"
+              + " them");
+    }
+    return found;
+  }
+
+  private void version(List<Finding> found) {
+    if (cluster.apiVersion() != API_VERSION) {
+      refuse(
+          found,
+          "the cluster speaks version "
+              + cluster.apiVersion()
+              + " of the join procedure and this node version "
+              + API_VERSION
+              + ": update "
+              + (cluster.apiVersion() > API_VERSION ? "this node" : "the cluster"));
+    }
+  }
+
+  private void identity(List<Finding> found) {
+    for (Member member : cluster.members()) {
+      if (member.name().equals(newcomer.name().value())) {
+        if (!newcomer.replaces()) {
+          refuse(
+              found,
+              "the cluster has a node '"
+                  + newcomer.name()
+                  + "' already: give this host another name or, if that node is gone for good, take"
+                  + " its place with --force");
+        }
+        continue;
+      }
+      if (newcomer
+          .nodeId()
+          .map(Integer::toUnsignedString)
+          .filter(member.nodeId()::equals)
+          .isPresent()) {
+        refuse(
+            found,
+            "the node id "
+                + member.nodeId()
+                + " is that of "
+                + member.name()
+                + ": leave --nodeid out");
+      }
+      for (LinkAddress address : newcomer.links().values()) {
+        if (member.links().containsValue(address.value())) {
+          refuse(
+              found,
+              "the address "
+                  + address
+                  + " is that of "
+                  + member.name()
+                  + ": give one of this host");
+        }
+      }
+    }
+  }
+
+  private void links(List<Finding> found) {
+    SortedMap<Integer, List<String>> theirs = cluster.links();
+    if (!theirs.keySet().equals(newcomer.links().keySet())) {
+      refuse(
+          found,
+          "the cluster has the links "
+              + text(theirs.keySet())
+              + ": give this host's address on each of them, and on no other");
+      return;
+    }
+    newcomer
+        .links()
+        .forEach(
+            (link, own) -> {
+              Set<String> away = silent.getOrDefault(link, Set.of());
+              if (!away.isEmpty()) {
+                boolean all = away.containsAll(others(link));
+                found.add(
+                    new Finding(
+                        all,
+                        (all ? "nobody" : "not everybody")
+                            + " answers "
+                            + own
+                            + " on link "
+                            + link
+                            + " ("
+                            + String.join(", ", new TreeSet<>(away))
+                            + (all
+                                ? "): check the cable, the addresses and the firewall"
+                                : "): are those nodes off?")));
+              }
+            });
+  }
+
+  /** The addresses that ought to answer; not that of the node whose place is taken. */
+  private List<String> others(int link) {
+    return cluster.members().stream()
+        .filter(member -> !member.name().equals(newcomer.name().value()))
+        .flatMap(member -> Optional.ofNullable(member.links().get(link)).stream())
+        .toList();
+  }
+
+  private void clocks(List<Finding> found) {
+    if (clock.level() != ClockOffset.Level.OK) {
+      found.add(
+          new Finding(
+              clock.level() == ClockOffset.Level.ERROR,
+              "the cluster's clock is "
+                  + clock.than("this node's")
+                  + ": set both by NTP ('timedatectl set-ntp true')"));
+    }
+  }
+
+  private static void refuse(List<Finding> found, String sentence) {
+    found.add(new Finding(true, sentence));
+  }
+
+  private static String text(Set<Integer> numbers) {
+    return String.join(", ", numbers.stream().map(String::valueOf).toList());
+  }
+}

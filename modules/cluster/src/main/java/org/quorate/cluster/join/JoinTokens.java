@@ -1,0 +1,86 @@
+package org.quorate.cluster.join;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The tokens with which one node each may join, as a file has them: {@code HASH END}, one a line,
+ * the end in seconds since 1970. Immutable.
+ */
+public record JoinTokens(List<Token> tokens) {
+  /** Long enough to install a host, too short to be found in somebody's notes later. */
+  public static final Duration LIFE = Duration.ofHours(3);
+
+  private static final Pattern LINE = Pattern.compile("([0-9a-f]{64}) ([0-9]{1,12})");
+
+  /**
+   * One of them.
+   *
+   * @param hash of the secret
+   */
+  public record Token(String hash, long endsAtSecond) {
+    /** Without the hash. */
+    @Override
+    public String toString() {
+      return "join token valid until " + Instant.ofEpochSecond(endsAtSecond);
+    }
+  }
+
+  public JoinTokens {
+    tokens = List.copyOf(tokens);
+  }
+
+  /** Reads any text; a line that is none is no token. */
+  public static JoinTokens parse(String text) {
+    List<Token> tokens = new ArrayList<>();
+    for (String line : text.lines().toList()) {
+      Matcher fields = LINE.matcher(line.strip());
+      if (fields.matches()) {
+        tokens.add(new Token(fields.group(1), Long.parseLong(fields.group(2))));
+      }
+    }
+    return new JoinTokens(tokens);
+  }
+
+  /** With one more, without those that ended. */
+  public JoinTokens with(String secret, Instant now) {
+    List<Token> more = new ArrayList<>(living(now));
+    more.add(new Token(OneTimeSecret.hash(secret), now.plus(LIFE).getEpochSecond()));
+    return new JoinTokens(more);
+  }
+
+  /** The one for a secret, if it has not ended. */
+  public Optional<Token> find(String secret, Instant now) {
+    String hash = OneTimeSecret.hash(secret);
+    return living(now).stream().filter(token -> token.hash().equals(hash)).findFirst();
+  }
+
+  /** Without one that was used. */
+  public JoinTokens without(Token used) {
+    return new JoinTokens(tokens.stream().filter(token -> !token.equals(used)).toList());
+  }
+
+  /** With one that was not used after all. */
+  public JoinTokens with(Token back) {
+    List<Token> more = new ArrayList<>(tokens);
+    more.add(back);
+    return new JoinTokens(more);
+  }
+
+  private List<Token> living(Instant now) {
+    return tokens.stream().filter(token -> token.endsAtSecond() > now.getEpochSecond()).toList();
+  }
+
+  /** The text for the file. */
+  public String text() {
+    StringBuilder text = new StringBuilder();
+    tokens.forEach(
+        token -> text.append(token.hash()).append(' ').append(token.endsAtSecond()).append('\n'));
+    return text.toString();
+  }
+}

@@ -1,0 +1,128 @@
+package org.quorate.cluster.link;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.cluster.config.CorosyncConfiguration;
+import org.quorate.cluster.remote.NodeQuery;
+import org.quorate.corosync.CorosyncUnavailable;
+import org.quorate.corosync.cfg.Cfg;
+import org.quorate.corosync.cfg.LinkStatus;
+import org.quorate.corosync.cmap.Cmap;
+import org.quorate.corosync.cmap.CmapNode;
+import org.quorate.corosync.conf.ConfNode;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state of Corosync's links on all nodes. */
+public final class ClusterLinks {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterLinks.class);
+
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /** Queries this node's Corosync. */
+  @FunctionalInterface
+  public interface Local {
+    LinkReport report() throws IOException;
+  }
+
+  private final CorosyncConfiguration configuration;
+  private final NodeQuery others;
+  private final NodeName self;
+  private final Local local;
+
+  public ClusterLinks(
+      CorosyncConfiguration configuration, NodeQuery others, NodeName self, Local local) {
+    this.configuration = configuration;
+    this.others = others;
+    this.self = self;
+    this.local = local;
+  }
+
+  public LinkReport localReport() throws IOException {
+    return local.report();
+  }
+
+  /** Adds, changes and removes links. */
+  public LinkChange change() {
+    return new LinkChange(configuration, this::report, PAUSE);
+  }
+
+  /** A row for each node on each link. */
+  public List<Map<String, Object>> list() throws IOException {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (ConfNode node : configuration.read().nodes()) {
+      SortedMap<Integer, Boolean> connected = new TreeMap<>();
+      SortedMap<Integer, Double> latencies = new TreeMap<>();
+      try {
+        LinkReport report = report(node.name());
+        connected = report.links();
+        latencies = report.latenciesMs();
+      } catch (IOException | Refused away) {
+        LOG.debug("the links of {}: {}", node.name(), away.getMessage());
+      }
+      for (var link : node.links().entrySet()) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("link", link.getKey());
+        row.put("node", node.name().value());
+        row.put("address", link.getValue().value());
+        row.put("connected", connected.getOrDefault(link.getKey(), false) ? 1 : 0);
+        if (latencies.containsKey(link.getKey())) {
+          row.put("latency-ms", latencies.get(link.getKey()));
+        }
+        rows.add(row);
+      }
+    }
+    return rows;
+  }
+
+  private LinkReport report(NodeName node) throws IOException {
+    if (node.equals(self)) {
+      try {
+        return local.report();
+      } catch (IOException away) {
+        throw new Refused(self + ": " + away.getMessage());
+      }
+    }
+    Object answer = others.ask(node);
+    return LinkReport.read(node, answer == null ? "" : answer);
+  }
+
+  /** The {@link Local} of a real node. */
+  public static LinkReport queryCorosync() throws IOException {
+    try (Cmap cmap = Cmap.connect();
+        Cmap statistics = Cmap.connectToStatistics();
+        Cfg cfg = Cfg.connect()) {
+      SortedMap<Integer, Boolean> links = new TreeMap<>();
+      SortedMap<Integer, Double> latencies = new TreeMap<>();
+      int local = cfg.localNodeId();
+      for (CmapNode node : cmap.nodes()) {
+        node.links().keySet().forEach(link -> links.putIfAbsent(link, true));
+        if (node.nodeId() != local) {
+          for (int link : node.links().keySet()) {
+            statistics
+                .latencyMs(node.nodeId(), link)
+                .ifPresent(ms -> latencies.merge(link, ms, Math::max));
+          }
+          List<LinkStatus> seen =
+              cfg.nodeStatus(node.nodeId()).map(status -> status.links()).orElse(List.of());
+          links.replaceAll(
+              (link, before) ->
+                  before && seen.stream().anyMatch(one -> one.number() == link && one.connected()));
+        }
+      }
+      return new LinkReport(
+          HostNetwork.OF_THIS_HOST.addresses(), cmap.configVersion(), links, latencies);
+    } catch (CorosyncUnavailable down) {
+      throw new Refused(String.valueOf(down.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package org.quorate.cluster.link;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.corosync.conf.LinkAddress;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+
+/**
+ * An address of this host and how many bits of it name its network.
+ *
+ * @param text an IP address
+ */
+public record InterfaceAddress(String text, int prefix) {
+  /**
+   * This host's address for each link: the one in the network where the members are.
+   *
+   * @param members each link's addresses of the cluster's members
+   * @throws InvalidInput naming a link for which there is none, or more than one
+   */
+  public static SortedMap<Integer, LinkAddress> choose(
+      Map<Integer, List<String>> members, List<InterfaceAddress> own) {
+    SortedMap<Integer, LinkAddress> links = new TreeMap<>();
+    new TreeMap<>(members)
+        .forEach(
+            (link, there) -> {
+              List<String> fitting =
+                  own.stream()
+                      .filter(address -> there.stream().anyMatch(address::isNear))
+                      .map(InterfaceAddress::text)
+                      .distinct()
+                      .toList();
+              if (fitting.size() != 1) {
+                throw new InvalidInput(
+                    "this host has "
+                        + (fitting.isEmpty()
+                            ? "no address"
+                            : "several addresses (" + String.join(", ", fitting) + ")")
+                        + " in the network of "
+                        + String.join(", ", there)
+                        + ": give it with --link"
+                        + link);
+              }
+              links.put(link, new LinkAddress(fitting.getFirst()));
+            });
+    return links;
+  }
+
+  /**
+   * This host's address for a new cluster.
+   *
+   * @param named the addresses to which its name leads
+   * @throws InvalidInput when there are several, or none
+   */
+  public static LinkAddress only(List<InterfaceAddress> own, List<String> named) {
+    List<String> all = own.stream().map(InterfaceAddress::text).distinct().toList();
+    List<String> byName = all.stream().filter(named::contains).toList();
+    List<String> candidates = new ArrayList<>(byName.isEmpty() ? all : byName);
+    if (candidates.size() != 1) {
+      throw new InvalidInput(
+          candidates.isEmpty()
+              ? "this host has no address but its own loopback's: give it one first"
+              : "this host has several addresses ("
+                  + String.join(", ", candidates)
+                  + "): say with --link0 on which the nodes talk to each other");
+    }
+    return new LinkAddress(candidates.getFirst());
+  }
+
+  /**
+   * Reads {@code 10.0.1.1/24}; of a network's address, too.
+   *
+   * @throws InvalidInput when it is none
+   */
+  public static InterfaceAddress parse(String text) {
+    String[] parts = text.strip().split("/", -1);
+    try {
+      if (parts.length == 2 && parts[1].matches("[0-9]{1,3}")) {
+        int bits = InetAddress.ofLiteral(parts[0]).getAddress().length * 8;
+        if (Integer.parseInt(parts[1]) <= bits) {
+          return new InterfaceAddress(parts[0], Integer.parseInt(parts[1]));
+        }
+      }
+    } catch (IllegalArgumentException name) {
+      throw notOne(text);
+    }
+    throw notOne(text);
+  }
+
+  private static InvalidInput notOne(String text) {
+    return new InvalidInput("'" + Quoted.of(text) + "' is not a network: write 10.0.1.0/24");
+  }
+
+  @Override
+  public String toString() {
+    return text + "/" + prefix;
+  }
+
+  /** Whether the other address is in this one's network. */
+  public boolean isNear(String other) {
+    byte[] here = InetAddress.ofLiteral(text).getAddress();
+    byte[] there;
+    try {
+      there = InetAddress.ofLiteral(other).getAddress();
+    } catch (IllegalArgumentException name) {
+      return false;
+    }
+    if (here.length != there.length) {
+      return false;
+    }
+    for (int bit = 0; bit < prefix; bit++) {
+      int mask = 0x80 >> bit % 8;
+      if ((here[bit / 8] & mask) != (there[bit / 8] & mask)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,228 @@
+package org.quorate.cluster.link;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.quorate.cluster.config.CorosyncConfiguration;
+import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.LinkAddress;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+
+/**
+ * Adds, moves and removes links of a running cluster. All nodes have to be there. Before a link is
+ * touched, another one connects everybody; each step waits until all nodes have taken it over, and
+ * a link that does not come up is taken back.
+ */
+public final class LinkChange {
+  /** Every node reloads within seconds; a busy one may take longer. */
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  /** Asks a node. */
+  public interface Nodes {
+    /**
+     * @throws IOException when it does not answer
+     */
+    LinkReport report(NodeName node) throws IOException;
+  }
+
+  private final CorosyncConfiguration configuration;
+  private final Nodes nodes;
+  private final Duration pause;
+
+  /**
+   * @param pause between two looks at the nodes
+   */
+  public LinkChange(CorosyncConfiguration configuration, Nodes nodes, Duration pause) {
+    this.configuration = configuration;
+    this.nodes = nodes;
+    this.pause = pause;
+  }
+
+  /** With one more link, on which each node has its address in the network. */
+  public void add(int link, InterfaceAddress network, Progress log)
+      throws IOException, InterruptedException {
+    if (links().contains(link)) {
+      throw new Refused("there is a link " + link + ": change it, or take another number");
+    }
+    SortedMap<NodeName, LinkAddress> addresses = addresses(network, reports());
+    requireFree(addresses);
+    put(link, addresses, log);
+  }
+
+  /** The link moves to another network, while another link carries the cluster. */
+  public void change(int link, InterfaceAddress network, Progress log)
+      throws IOException, InterruptedException {
+    SortedMap<NodeName, LinkAddress> before = of(link);
+    Map<NodeName, LinkReport> reports = reports();
+    SortedMap<NodeName, LinkAddress> after = addresses(network, reports);
+    if (after.equals(before)) {
+      log.line("link " + link + " is in that network already");
+      return;
+    }
+    requireFree(after);
+    requireOther(link, reports);
+    take(link, log);
+    try {
+      put(link, after, log);
+    } catch (IOException | RuntimeException failed) {
+      log.warn("link " + link + " goes back to where it was");
+      put(link, before, log);
+      throw failed;
+    }
+  }
+
+  public void remove(int link, Progress log) throws IOException, InterruptedException {
+    var unused = of(link);
+    requireOther(link, reports());
+    take(link, log);
+  }
+
+  private void put(int link, SortedMap<NodeName, LinkAddress> addresses, Progress log)
+      throws IOException, InterruptedException {
+    log.line("link " + link + ": " + addresses);
+    configuration.change(conf -> conf.withLink(link, addresses));
+    try {
+      await("all nodes are connected on link " + link, report -> report.isConnected(link));
+    } catch (IOException silent) {
+      take(link, log);
+      throw new IOException(
+          silent.getMessage()
+              + ". It was taken back: check cables and firewalls (UDP, ports 5405 to 5412)",
+          silent);
+    }
+    log.line("all nodes are connected on link " + link);
+  }
+
+  private void take(int link, Progress log) throws IOException, InterruptedException {
+    configuration.change(conf -> conf.withoutLink(link));
+    await("no node uses link " + link, report -> !report.links().containsKey(link));
+    log.line("no node uses link " + link + " any more");
+  }
+
+  /** Until it is so on all nodes, with the newest configuration. */
+  private void await(String what, Predicate<LinkReport> condition)
+      throws IOException, InterruptedException {
+    long version = configuration.read().configVersion();
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (true) {
+      List<String> missing = new ArrayList<>();
+      for (ConfNode node : configuration.read().nodes()) {
+        if (!isSo(node.name(), version, condition)) {
+          missing.add(node.name().value());
+        }
+      }
+      if (missing.isEmpty()) {
+        return;
+      }
+      if (System.nanoTime() > end) {
+        throw new IOException(
+            "waited "
+                + LIMIT.toSeconds()
+                + " s until "
+                + what
+                + "; missing: "
+                + String.join(", ", missing));
+      }
+      Thread.sleep(pause);
+    }
+  }
+
+  private boolean isSo(NodeName node, long version, Predicate<LinkReport> condition) {
+    try {
+      LinkReport report = nodes.report(node);
+      return Long.compareUnsigned(report.version(), version) >= 0 && condition.test(report);
+    } catch (IOException | Refused away) {
+      return false;
+    }
+  }
+
+  private Map<NodeName, LinkReport> reports() throws IOException {
+    Map<NodeName, LinkReport> reports = new TreeMap<>();
+    for (ConfNode node : configuration.read().nodes()) {
+      try {
+        reports.put(node.name(), nodes.report(node.name()));
+      } catch (IOException | Refused away) {
+        throw new Refused("all nodes have to be there when links change: " + away.getMessage());
+      }
+    }
+    return reports;
+  }
+
+  /** Each node's only address in the network. */
+  private static SortedMap<NodeName, LinkAddress> addresses(
+      InterfaceAddress network, Map<NodeName, LinkReport> reports) {
+    SortedMap<NodeName, LinkAddress> addresses = new TreeMap<>();
+    reports.forEach(
+        (node, report) -> {
+          List<String> fitting =
+              report.addresses().stream()
+                  .map(InterfaceAddress::text)
+                  .filter(network::isNear)
+                  .distinct()
+                  .toList();
+          if (fitting.size() != 1) {
+            throw new Refused(
+                node
+                    + " has "
+                    + (fitting.isEmpty() ? "no address" : "several addresses")
+                    + " in "
+                    + network
+                    + ": give each node one there");
+          }
+          addresses.put(node, new LinkAddress(fitting.getFirst()));
+        });
+    return addresses;
+  }
+
+  private void requireFree(SortedMap<NodeName, LinkAddress> addresses) throws IOException {
+    for (ConfNode node : configuration.read().nodes()) {
+      for (Map.Entry<Integer, LinkAddress> link : node.links().entrySet()) {
+        if (addresses.containsValue(link.getValue())) {
+          throw new Refused(
+              "link " + link.getKey() + " uses " + link.getValue() + " of " + node.name());
+        }
+      }
+    }
+  }
+
+  private static void requireOther(int link, Map<NodeName, LinkReport> reports) {
+    boolean carried =
+        reports.values().iterator().next().links().keySet().stream()
+            .filter(other -> other != link)
+            .anyMatch(other -> reports.values().stream().allMatch(r -> r.isConnected(other)));
+    if (!carried) {
+      throw new Refused(
+          "no other link connects all nodes: without link "
+              + link
+              + " the cluster would fall apart. Add another one first, with 'pvecm link add'");
+    }
+  }
+
+  private List<Integer> links() throws IOException {
+    return configuration.read().nodes().stream()
+        .flatMap(node -> node.links().keySet().stream())
+        .distinct()
+        .toList();
+  }
+
+  private SortedMap<NodeName, LinkAddress> of(int link) throws IOException {
+    CorosyncConf conf = configuration.read();
+    SortedMap<NodeName, LinkAddress> addresses = new TreeMap<>();
+    for (ConfNode node : conf.nodes()) {
+      LinkAddress address = node.links().get(link);
+      if (address == null) {
+        throw new Refused("there is no link " + link + ": the cluster has " + links());
+      }
+      addresses.put(node.name(), address);
+    }
+    return addresses;
+  }
+}

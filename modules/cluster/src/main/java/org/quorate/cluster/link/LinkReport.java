@@ -1,0 +1,91 @@
+package org.quorate.cluster.link;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+
+/**
+ * What a node tells of itself when links are changed.
+ *
+ * @param addresses of the host
+ * @param version of the corosync.conf in force, unsigned
+ * @param links each link's number, and whether every other node is connected on it
+ * @param latenciesMs how long a message to the farthest node and back takes on a link, where known
+ */
+public record LinkReport(
+    List<InterfaceAddress> addresses,
+    long version,
+    SortedMap<Integer, Boolean> links,
+    SortedMap<Integer, Double> latenciesMs) {
+  private static final String LATENCY = "latency-ms";
+
+  public LinkReport {
+    addresses = List.copyOf(addresses);
+    links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
+    latenciesMs = Collections.unmodifiableSortedMap(new TreeMap<>(latenciesMs));
+  }
+
+  boolean isConnected(int link) {
+    return links.getOrDefault(link, false);
+  }
+
+  /** As the API answers. */
+  public Map<String, Object> answer() {
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("addresses", addresses.stream().map(InterfaceAddress::toString).toList());
+    answer.put("version", Long.toUnsignedString(version));
+    answer.put(
+        "links",
+        links.entrySet().stream().map(link -> row(link.getKey(), link.getValue())).toList());
+    return answer;
+  }
+
+  private Map<String, Object> row(int link, boolean connected) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("link", link);
+    row.put("connected", connected ? 1 : 0);
+    if (latenciesMs.containsKey(link)) {
+      row.put(LATENCY, latenciesMs.get(link));
+    }
+    return row;
+  }
+
+  /**
+   * Reads another node's answer.
+   *
+   * @throws Refused when it is none
+   */
+  public static LinkReport read(NodeName node, Object data) {
+    if (data instanceof Map<?, ?> told
+        && told.get("addresses") instanceof List<?> addresses
+        && told.get("version") instanceof String version
+        && told.get("links") instanceof List<?> links) {
+      List<InterfaceAddress> own = new ArrayList<>();
+      SortedMap<Integer, Boolean> connected = new TreeMap<>();
+      SortedMap<Integer, Double> latencies = new TreeMap<>();
+      try {
+        addresses.forEach(address -> own.add(InterfaceAddress.parse(String.valueOf(address))));
+        for (Object row : links) {
+          if (row instanceof Map<?, ?> link
+              && link.get("link") instanceof Number number
+              && link.get("connected") instanceof Number yes) {
+            connected.put(number.intValue(), yes.intValue() == 1);
+            if (link.get(LATENCY) instanceof Number latency) {
+              latencies.put(number.intValue(), latency.doubleValue());
+            }
+          }
+        }
+        return new LinkReport(own, Long.parseUnsignedLong(version), connected, latencies);
+      } catch (IllegalArgumentException garbled) {
+        throw new Refused(node + " tells nothing of its links: " + garbled.getMessage());
+      }
+    }
+    throw new Refused(node + " tells nothing of its links: is it older, or Proxmox VE's?");
+  }
+}

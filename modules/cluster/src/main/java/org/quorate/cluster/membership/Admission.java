@@ -1,0 +1,241 @@
+package org.quorate.cluster.membership;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.cluster.config.ClusterLock;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.config.QuorumGuard;
+import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.cluster.pki.Fingerprint;
+import org.quorate.cluster.qdevice.QDeviceStandby;
+import org.quorate.cluster.removal.NodeCleanup;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.LinkAddress;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import org.quorate.model.config.FileDigest;
+import org.quorate.model.io.ReadLimit;
+
+/** The cluster's side of a join: what a new node must know, and letting it in. */
+public final class Admission {
+
+  /** Corosync tells the others at once that it ends. */
+  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(10);
+
+  private final ClusterFiles files;
+  private final ClusterState state;
+  private final ClusterKeys keys;
+  private final PendingJoins arrivals;
+  private final NodeCleanup departure;
+  private final QDeviceStandby witness;
+  private final QuorumGuard guard;
+
+  public Admission(
+      ClusterFiles files, ClusterState state, ClusterKeys keys, NodeCleanup departure) {
+    this.departure = departure;
+    this.witness = new QDeviceStandby(files.etcPve());
+    this.guard = new QuorumGuard(files, state);
+    this.files = files;
+    this.state = state;
+    this.keys = keys;
+    this.arrivals = new PendingJoins(files.etcPve());
+  }
+
+  /** {@code GET /cluster/config/join}. */
+  public Map<String, Object> information(NodeName self) throws IOException {
+    CorosyncConf conf = requireCluster();
+    ClusterInfo info = state.now();
+    List<Map<String, Object>> nodes =
+        conf.nodes().stream().map(node -> describe(node, info.node(node.name()))).toList();
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("config_digest", FileDigest.of(conf.bytes()));
+    answer.put("nodelist", nodes);
+    answer.put("preferred_node", self.value());
+    answer.put("totem", totem(conf));
+    answer.put("quorate", 1); // knows nodes again by their secret
+    return answer;
+  }
+
+  private Map<String, Object> describe(ConfNode node, Optional<ClusterNode> known) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("name", node.name().value());
+    row.put("nodeid", Integer.toUnsignedString(node.nodeId()));
+    row.put("quorum_votes", Integer.toString(node.votes()));
+    node.links().forEach((link, address) -> row.put("ring" + link + "_addr", address.value()));
+    known.map(ClusterNode::ip).filter(ip -> !ip.isEmpty()).ifPresent(ip -> row.put("pve_addr", ip));
+    try {
+      if (Files.exists(keys.certificate(node.name()))) {
+        row.put("pve_fp", Fingerprint.of(keys.readShownCertificate(node.name())).value());
+      }
+    } catch (IOException | InvalidInput unreadable) {
+      row.put("pve_fp_error", String.valueOf(unreadable.getMessage()));
+    }
+    return row;
+  }
+
+  /** {@code GET /cluster/config/totem}. */
+  public Map<String, Object> totem(CorosyncConf conf) {
+    Map<String, Object> totem = new LinkedHashMap<>();
+    totem.put("cluster_name", conf.clusterName());
+    totem.put("config_version", Long.toUnsignedString(conf.configVersion()));
+    Map<String, Object> interfaces = new TreeMap<>();
+    conf.nodes().stream()
+        .flatMap(node -> node.links().keySet().stream())
+        .forEach(link -> interfaces.put(link.toString(), Map.of("linknumber", link.toString())));
+    totem.put("interface", interfaces);
+    return totem;
+  }
+
+  public CorosyncConf requireCluster() throws IOException {
+    return files
+        .conf()
+        .orElseThrow(
+            () -> new Refused("this node is in no cluster: make one with 'pvecm create NAME'"));
+  }
+
+  /**
+   * Who is to be let in.
+   *
+   * @param force takes the place of a node of this name that is gone
+   * @param secret by which it is known again; a Proxmox VE node has none
+   */
+  public record Applicant(
+      NodeName name,
+      SortedMap<Integer, LinkAddress> links,
+      Optional<Integer> nodeId,
+      int votes,
+      boolean force,
+      Optional<Secret> secret) {
+    @Override
+    public String toString() {
+      return name.toString();
+    }
+  }
+
+  /**
+   * {@code POST /cluster/config/nodes/{node}}: the new node is in the configuration afterwards, on
+   * all members. One that is known again by its secret is let in once more.
+   */
+  public Map<String, Object> admit(Applicant applicant) throws IOException, InterruptedException {
+    var unused = requireCluster();
+    if (!state.now().quorate()) {
+      throw new Refused(
+          "the cluster is not quorate: no node can be added until a majority of its votes is back");
+    }
+    try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
+      List<String> notes = new ArrayList<>();
+      CorosyncConf changed = witness.fit(with(applicant, requireCluster()), notes);
+      byte[] authKey = ReadLimit.DEFAULT.readBytes(files.authKey());
+      if (applicant.secret().isPresent()) {
+        arrivals.expect(applicant.name(), applicant.secret().get());
+      }
+      guard.write(changed).ifPresent(notes::add);
+      Map<String, Object> answer = new LinkedHashMap<>();
+      answer.put("corosync_authkey", base64(authKey));
+      answer.put("corosync_conf", changed.text());
+      answer.put("warnings", notes);
+      return answer;
+    }
+  }
+
+  private CorosyncConf with(Applicant applicant, CorosyncConf conf) throws IOException {
+    NodeName name = applicant.name();
+    Optional<ConfNode> old = conf.node(name);
+    boolean known = applicant.secret().isPresent() && isExpected(name, applicant.secret().get());
+    CorosyncConf others = conf;
+    if (old.isPresent() && (known || applicant.force())) {
+      requireGone(name);
+      others = conf.withoutNode(name);
+      if (!known) {
+        departure.forgetIdentity(name);
+      }
+    }
+    // A node that has no vote yet is missed by nobody when it does not come.
+    int votes = applicant.secret().isPresent() ? 0 : applicant.votes();
+    // The id of the one whose place is taken is not given again: it may still have its key.
+    Set<Integer> avoided =
+        old.filter(node -> !known).map(ConfNode::nodeId).stream().collect(Collectors.toSet());
+    int id = applicant.nodeId().orElseGet(() -> conf.freeNodeId(avoided));
+    return others.withNode(new ConfNode(name, id, votes, applicant.links()));
+  }
+
+  /** Whether this is the node that was let in under the name and is not there yet. */
+  boolean isExpected(NodeName name, Secret secret) throws IOException {
+    return arrivals.isExpected(name, secret);
+  }
+
+  private void requireGone(NodeName name) throws IOException {
+    if (state.now().node(name).filter(ClusterNode::member).isPresent()) {
+      throw new Refused(
+          "node "
+              + name
+              + " still runs: shut it down first, and never start it again in this network");
+    }
+  }
+
+  /**
+   * A node that was let in takes it back. Nothing happens to one that is not known by its secret.
+   */
+  public void withdraw(NodeName name, Secret secret) throws IOException, InterruptedException {
+    if (arrivals.isExpected(name, secret)) {
+      state.await(
+          "node " + name + " has left",
+          LEAVE_LIMIT,
+          info -> info.node(name).filter(ClusterNode::member).isEmpty());
+      requireQuorum();
+      try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
+        var unused = guard.write(requireCluster().withoutNode(name)); // it had no vote
+      }
+      arrivals.forget(name);
+    }
+  }
+
+  /**
+   * {@code DELETE /cluster/config/nodes/{node}}. What an earlier attempt left is removed, too.
+   *
+   * @return what is left to be decided, a sentence each
+   */
+  public List<String> remove(NodeName name) throws IOException, InterruptedException {
+    requireQuorum();
+    requireGone(name);
+    List<String> notes = new ArrayList<>();
+    try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
+      CorosyncConf conf = requireCluster();
+      if (conf.node(name).isPresent() || !departure.hasLeft(name)) {
+        guard.write(witness.fit(conf.withoutNode(name), notes)).ifPresent(notes::add);
+      }
+    }
+    arrivals.forget(name);
+    notes.addAll(departure.clean(name));
+    return notes;
+  }
+
+  private void requireQuorum() throws IOException {
+    if (!state.now().quorate()) {
+      throw new Refused(
+          "the cluster is not quorate: no node can be removed until a majority of its votes is"
+              + " back");
+    }
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+}

@@ -1,0 +1,113 @@
+package org.quorate.cluster.membership;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.host.system.Services;
+import org.quorate.model.Progress;
+import org.quorate.model.Secret;
+
+/**
+ * Makes this node the first of a cluster; undoes what it began when a step fails. Each step may be
+ * done again after a crash, see {@link FormationState}.
+ */
+public final class ClusterCreation {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final ClusterFiles files;
+  private final Services services;
+  private final ClusterState state;
+  private final CertificateIssuer certificate;
+  private final FormationState unfinished;
+
+  ClusterCreation(
+      ClusterFiles files,
+      Services services,
+      ClusterState state,
+      CertificateIssuer certificate,
+      FormationState unfinished) {
+    this.certificate = certificate;
+    this.files = files;
+    this.services = services;
+    this.state = state;
+    this.unfinished = unfinished;
+  }
+
+  void run(CorosyncConf conf, Progress log) throws IOException, InterruptedException {
+    unfinished.turn.lockInterruptibly();
+    try {
+      Optional<FormationState.Work> before = unfinished.work(FormationState.Kind.CREATE);
+      if (before.isPresent()) {
+        log.line("an earlier '" + before.get() + "' did not end");
+        if (before.get().target().equals(conf.clusterName()) && isThere()) {
+          complete(log);
+          return;
+        }
+        undo(log);
+      }
+      create(conf, log);
+    } finally {
+      unfinished.turn.unlock();
+    }
+  }
+
+  private void create(CorosyncConf conf, Progress log) throws IOException, InterruptedException {
+    unfinished.begin(
+        new FormationState.Work(
+            FormationState.Kind.CREATE, conf.clusterName(), Secret.of(""), 1, ""));
+    try {
+      log.line("Corosync Cluster Engine Authentication key generator.");
+      files.writeLocal(conf.bytes(), ClusterFiles.newAuthKey());
+      log.line("Writing corosync config to " + files.sharedConf());
+      files.writeShared(conf);
+      log.line("Restart corosync and cluster filesystem");
+      services.restart(Services.COROSYNC);
+      services.restart(Services.CLUSTERFS);
+      state.awaitMember("the cluster of one node is quorate", LIMIT, log);
+      complete(log);
+    } catch (IOException failed) {
+      undo(log);
+      throw failed;
+    }
+  }
+
+  boolean isThere() {
+    return state.isMember();
+  }
+
+  /** What is left to do once the cluster is quorate. */
+  void complete(Progress log) throws IOException {
+    CorosyncConf conf = CorosyncConf.parse(files.local().orElse(new byte[0]));
+    if (!Files.exists(files.sharedConf())) {
+      files.writeShared(conf);
+    }
+    certificate.make(); // the join information needs it
+    unfinished.done();
+    log.line("Cluster " + conf.clusterName() + " is quorate");
+  }
+
+  private void undo(Progress log) throws InterruptedException {
+    try {
+      services.stop(Services.COROSYNC);
+      files.removeLocal();
+      services.restart(Services.CLUSTERFS);
+      state.await("the file system works alone again", LIMIT, log, ClusterInfo::quorate);
+      Files.deleteIfExists(files.sharedConf());
+      files.removeLocal(); // quorate-clusterfs may have copied the shared one meanwhile
+      unfinished.done();
+      log.line("undone: this node stands alone again");
+    } catch (IOException stuck) {
+      log.warn(
+          "could not be undone ("
+              + stuck.getMessage()
+              + "): stop corosync, remove "
+              + files.localConf()
+              + " and restart quorate-clusterfs");
+    }
+  }
+}

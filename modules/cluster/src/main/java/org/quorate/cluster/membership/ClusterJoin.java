@@ -1,0 +1,240 @@
+package org.quorate.cluster.membership;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.cluster.join.JoinCheck;
+import org.quorate.cluster.join.OneTimeSecret;
+import org.quorate.cluster.link.HostNetwork;
+import org.quorate.cluster.link.InterfaceAddress;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.LinkAddress;
+import org.quorate.corosync.status.IsolationReason;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * This node's side of a join. Everything is checked before anything is changed, here or there; when
+ * a later step fails, the node stands alone again and the cluster forgets it.
+ */
+public final class ClusterJoin {
+
+  private final ClusterFiles files;
+  private final NodeName self;
+  private final HostNetwork host;
+  private final int peerPort;
+  private final LocalMembership membership;
+  private final FormationState unfinished;
+  private final IsolationReason outside;
+
+  ClusterJoin(
+      ClusterFiles files,
+      NodeName self,
+      HostNetwork host,
+      int peerPort,
+      LocalMembership membership,
+      FormationState unfinished,
+      IsolationReason outside) {
+    this.outside = outside;
+    this.files = files;
+    this.self = self;
+    this.host = host;
+    this.peerPort = peerPort;
+    this.membership = membership;
+    this.unfinished = unfinished;
+  }
+
+  /** What speaks against joining at all, before anyone types a password or is asked. */
+  void requireAlone() throws IOException {
+    Optional<CorosyncConf> present = files.conf();
+    if (present.isPresent()
+        && !outside.isRemoved()
+        && unfinished.work(FormationState.Kind.JOIN).isEmpty()) {
+      throw new Refused(
+          "this node is in the cluster '"
+              + present.get().clusterName()
+              + "' already: 'pvecm status' shows it");
+    }
+  }
+
+  void run(JoinRequest request, Progress log) throws IOException, InterruptedException {
+    unfinished.turn.lockInterruptibly();
+    try {
+      Optional<FormationState.Work> before = unfinished.work(FormationState.Kind.JOIN);
+      if (before.isPresent() && resume(before.get(), log)) {
+        return;
+      }
+      join(
+          request,
+          before.map(FormationState.Work::secret).orElseGet(() -> Secret.of(OneTimeSecret.make())),
+          log);
+    } finally {
+      unfinished.turn.unlock();
+    }
+  }
+
+  /** Whether an earlier attempt got so far that it could be ended; else it is undone. */
+  private boolean resume(FormationState.Work before, Progress log)
+      throws IOException, InterruptedException {
+    log.line("an earlier '" + before + "' did not end");
+    if (!before.backup().isEmpty() && membership.isThere()) {
+      membership.complete(before, log);
+      return true;
+    }
+    if (!membership.undo(before, log)) {
+      throw new IOException("the earlier attempt must be taken back first, as said above");
+    }
+    return false;
+  }
+
+  private void join(JoinRequest request, Secret secret, Progress log)
+      throws IOException, InterruptedException {
+    log.line("Establishing API connection with host '" + request.host() + "'");
+    PeerClient peer = new PeerClient(request.host(), peerPort, request.fingerprint());
+    if (request.token().isEmpty()) {
+      peer.logIn(request.password());
+      log.line("Login succeeded.");
+    }
+    JoinClient entrance = new JoinClient(peer, self, request.token(), secret);
+    JoinCheck.Cluster cluster = entrance.look();
+    boolean known =
+        unfinished
+            .work(FormationState.Kind.JOIN)
+            .isPresent(); // the cluster may have let it in already
+    SortedMap<Integer, LinkAddress> links =
+        request.links().isEmpty()
+            ? InterfaceAddress.choose(cluster.links(), host.addresses())
+            : request.links();
+    check(request, links, cluster, peer, known, log);
+
+    FormationState.Work work =
+        new FormationState.Work(
+            FormationState.Kind.JOIN, request.host(), secret, request.votes(), "");
+    unfinished.begin(work);
+    log.line("Request addition of this node");
+    try {
+      JsonNode admitted = entrance.enter(parameters(request, links));
+      byte[] conf = admitted.path("corosync_conf").asString("").getBytes(StandardCharsets.UTF_8);
+      byte[] authKey = authKey(admitted);
+      var unused = CorosyncConf.parse(conf);
+      log.line("Join request OK, finishing setup locally");
+      membership.enter(work, conf, authKey, log);
+    } catch (IOException | RuntimeException failed) {
+      throw new IOException(failed.getMessage() + ". " + undone(request, entrance, log), failed);
+    }
+  }
+
+  private String undone(JoinRequest request, JoinClient entrance, Progress log)
+      throws IOException, InterruptedException {
+    Optional<FormationState.Work> begun = unfinished.work(FormationState.Kind.JOIN);
+    if (begun.isPresent() && !membership.undo(begun.get(), log)) {
+      return "This node is between both; see above";
+    }
+    try {
+      entrance.leave();
+      unfinished.done();
+      return "This node is as it was before, and the cluster does not know it";
+    } catch (IOException | RuntimeException away) {
+      return "This node is as it was before; type the same command again, or on "
+          + request.host()
+          + " 'pvecm delnode "
+          + self
+          + "', for the cluster may wait for it ("
+          + away.getMessage()
+          + ")";
+    }
+  }
+
+  private void check(
+      JoinRequest request,
+      SortedMap<Integer, LinkAddress> links,
+      JoinCheck.Cluster cluster,
+      PeerClient peer,
+      boolean known,
+      Progress log)
+      throws IOException, InterruptedException {
+    JoinCheck.Newcomer newcomer =
+        new JoinCheck.Newcomer(
+            self,
+            links,
+            request.nodeId(),
+            request.force() || known,
+            outside.isRemoved() ? Set.of() : new PreJoinConfigs(files.etcPve(), self).guests());
+    List<JoinCheck.Finding> findings =
+        new JoinCheck(newcomer, cluster, peer.clock(), silent(links, cluster)).findings();
+    findings.stream()
+        .filter(finding -> !finding.refuses())
+        .forEach(finding -> log.warn(finding.sentence()));
+    String refusal =
+        findings.stream()
+            .filter(JoinCheck.Finding::refuses)
+            .map(JoinCheck.Finding::sentence)
+            .collect(Collectors.joining("; "));
+    if (!refusal.isEmpty()) {
+      throw new Refused(refusal + ". Nothing was changed");
+    }
+  }
+
+  /** Asks all members on all links at once. */
+  private Map<Integer, Set<String>> silent(
+      SortedMap<Integer, LinkAddress> links, JoinCheck.Cluster cluster)
+      throws InterruptedException {
+    Map<Integer, Set<String>> silent = new TreeMap<>();
+    for (LinkProbe reach : LinkProbe.all(host, links, members(cluster))) {
+      if (!reach.answers()) {
+        silent
+            .computeIfAbsent(reach.link(), none -> new java.util.TreeSet<>())
+            .add(reach.address());
+      }
+    }
+    return silent;
+  }
+
+  /** Without the node whose place is taken: it is off. */
+  private SortedMap<Integer, List<String>> members(JoinCheck.Cluster cluster) {
+    return new JoinCheck.Cluster(
+            cluster.apiVersion(),
+            cluster.members().stream()
+                .filter(member -> !member.name().equals(self.value()))
+                .toList(),
+            Set.of())
+        .links();
+  }
+
+  private static Map<String, String> parameters(
+      JoinRequest request, SortedMap<Integer, LinkAddress> links) {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    links.forEach((link, address) -> parameters.put("link" + link, address.value()));
+    request.nodeId().ifPresent(id -> parameters.put("nodeid", id.toString()));
+    parameters.put("votes", Integer.toString(request.votes()));
+    if (request.force()) {
+      parameters.put("force", "1");
+    }
+    return parameters;
+  }
+
+  private static byte[] authKey(JsonNode admitted) throws IOException {
+    String text = admitted.path("corosync_authkey").asString("");
+    try {
+      byte[] key = Base64.getMimeDecoder().decode(text);
+      if (key.length >= 128) {
+        return key;
+      }
+    } catch (IllegalArgumentException garbled) {
+      throw new IOException("the cluster's answer holds no Corosync key", garbled);
+    }
+    throw new IOException("the cluster's answer holds no Corosync key");
+  }
+}

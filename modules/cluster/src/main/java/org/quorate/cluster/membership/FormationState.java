@@ -1,0 +1,135 @@
+package org.quorate.cluster.membership;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.locks.ReentrantLock;
+import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.model.Secret;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * What this node began of making or joining a cluster and did not end, in a file that is on the
+ * disk before the first change: after a power cut it is ended or undone.
+ */
+public final class FormationState {
+  /** Which command began. */
+  enum Kind {
+    CREATE,
+    JOIN
+  }
+
+  /**
+   * The work.
+   *
+   * @param target the new cluster's name, or the member that was asked
+   * @param secret by which the cluster knows the node again that it let in; empty for CREATE
+   * @param votes that the node gets when it is there
+   * @param backup where its own database is put; empty as long as nothing is changed here
+   */
+  record Work(Kind kind, String target, Secret secret, int votes, String backup) {
+    Work withBackup(Path directory) {
+      return new Work(kind, target, secret, votes, directory.toString());
+    }
+
+    @Override
+    public String toString() {
+      return kind + " " + target;
+    }
+  }
+
+  /** For the cluster's database, the copy of this node's own and Corosync's files. */
+  private static final long ROOM = 16L << 20;
+
+  private final Path file;
+  private final long room;
+
+  /** Held by whoever works on it: a command, or the daemon after a restart. */
+  final ReentrantLock turn = new ReentrantLock();
+
+  /**
+   * @param directory that of the node's own database
+   */
+  FormationState(Path directory) {
+    this(directory, ROOM);
+  }
+
+  /**
+   * @param room bytes that have to be free on the directory's disk before anything begins
+   */
+  FormationState(Path directory, long room) {
+    this.file = directory.resolve("quorate-unfinished");
+    this.room = room;
+  }
+
+  boolean exists() {
+    return Files.exists(file);
+  }
+
+  Optional<Work> work() throws IOException {
+    Properties fields = new Properties();
+    try {
+      fields.load(new StringReader(ReadLimit.DEFAULT.readString(file)));
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    } catch (IllegalArgumentException damaged) {
+      throw new IOException(file + " is damaged: remove it", damaged);
+    }
+    try {
+      return Optional.of(
+          new Work(
+              Kind.valueOf(fields.getProperty("kind", "")),
+              fields.getProperty("target", ""),
+              Secret.of(fields.getProperty("secret", "")),
+              Integer.parseInt(fields.getProperty("votes", "1")),
+              fields.getProperty("backup", "")));
+    } catch (IllegalArgumentException damaged) {
+      throw new IOException(file + " is damaged: remove it", damaged);
+    }
+  }
+
+  Optional<Work> work(Kind kind) throws IOException {
+    return work().filter(work -> work.kind() == kind);
+  }
+
+  /**
+   * Writes down what begins, or how far it is.
+   *
+   * @throws IOException also when the disk is too full to begin
+   */
+  void begin(Work work) throws IOException {
+    Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
+    long free = Files.getFileStore(directory).getUnallocatedSpace();
+    if (free < room && !Files.exists(file)) {
+      throw new IOException(
+          "nothing was changed: the disk of %s has %d MB left, and %d MB are needed: make room there"
+              .formatted(directory, free >> 20, room >> 20));
+    }
+    Properties fields = new Properties();
+    fields.setProperty("kind", work.kind().name());
+    fields.setProperty("target", work.target());
+    fields.setProperty("secret", work.secret().reveal());
+    fields.setProperty("votes", Integer.toString(work.votes()));
+    fields.setProperty("backup", work.backup());
+    StringBuilder text = new StringBuilder();
+    for (String name : fields.stringPropertyNames()) {
+      text.append(name).append('=').append(fields.getProperty(name)).append('\n');
+    }
+    DurableFile.write(file, text.toString().getBytes(StandardCharsets.UTF_8), ClusterFiles.SECRET);
+  }
+
+  void done() {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException stuck) {
+      throw new UncheckedIOException(stuck);
+    }
+  }
+}

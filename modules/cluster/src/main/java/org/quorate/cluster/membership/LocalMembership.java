@@ -1,0 +1,140 @@
+package org.quorate.cluster.membership;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.cluster.config.ClusterLock;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.config.QuorumGuard;
+import org.quorate.cluster.qdevice.QDeviceStandby;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.host.system.Services;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * Makes this node a member of a cluster that let it in, and takes that back. Each step may be done
+ * again: after a crash they are gone through once more, by {@link FormationState}.
+ */
+public final class LocalMembership {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final ClusterFiles files;
+  private final Services services;
+  private final ClusterState state;
+  private final NodeName self;
+  private final CertificateIssuer certificate;
+  private final PreJoinConfigs belongings;
+  private final FormationState unfinished;
+
+  LocalMembership(
+      ClusterFiles files,
+      Services services,
+      ClusterState state,
+      NodeName self,
+      CertificateIssuer certificate,
+      FormationState unfinished) {
+    this.files = files;
+    this.services = services;
+    this.state = state;
+    this.self = self;
+    this.certificate = certificate;
+    this.belongings = new PreJoinConfigs(files.etcPve(), self);
+    this.unfinished = unfinished;
+  }
+
+  /** Goes in with what the cluster gave. Returns the work as it stands for {@link #undo}. */
+  void enter(FormationState.Work begun, byte[] conf, byte[] authKey, Progress log)
+      throws IOException, InterruptedException {
+    Path backup = files.backupFor(Instant.now());
+    boolean removed = files.localCluster().isPresent();
+    if (!removed) {
+      belongings.pack(backup); // what a removed node has is an old copy of the cluster's
+    }
+    FormationState.Work work = begun.withBackup(backup);
+    unfinished.begin(work);
+    if (removed) {
+      services.stop(Services.COROSYNC);
+      files.putMembershipAway(backup);
+    }
+    log.line("stopping quorate-clusterfs; this node's own database is kept in " + backup);
+    services.stop(Services.CLUSTERFS);
+    files.putDatabaseAway(backup);
+    log.line("starting Corosync with the cluster's configuration");
+    files.writeLocal(conf, authKey);
+    services.restart(Services.COROSYNC);
+    services.start(Services.CLUSTERFS);
+    state.awaitMember("this node is quorate and has the cluster's files", LIMIT, log);
+    complete(work, log);
+  }
+
+  /** Whether this node is a member and may change the cluster's files. */
+  boolean isThere() {
+    return state.isMember();
+  }
+
+  /** What is left to do once the node is there. */
+  void complete(FormationState.Work work, Progress log) throws IOException, InterruptedException {
+    certificate.make();
+    log.line("generated new node certificate");
+    try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
+      CorosyncConf conf = CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(files.sharedConf()));
+      if (conf.node(self).filter(node -> node.votes() != work.votes()).isPresent()) {
+        List<String> notes = new ArrayList<>();
+        new QuorumGuard(files, state)
+            .write(
+                new QDeviceStandby(files.etcPve()).fit(conf.withVotes(self, work.votes()), notes))
+            .ifPresent(notes::add);
+        notes.forEach(log::line);
+      }
+    }
+    log.line("this node votes");
+    if (!work.backup().isEmpty()) {
+      belongings.unpack(Path.of(work.backup()), log);
+    }
+    new PendingJoins(files.etcPve()).forget(self);
+    unfinished.done();
+    log.line("successfully added node '" + self + "' to cluster.");
+  }
+
+  /**
+   * The node is as it was before, with its own files.
+   *
+   * @return whether it does; if not, the log says what to do
+   */
+  boolean undo(FormationState.Work work, Progress log) throws InterruptedException {
+    if (work.backup().isEmpty()) {
+      return true;
+    }
+    Path backup = Path.of(work.backup());
+    try {
+      services.stop(Services.CLUSTERFS);
+      services.stop(Services.COROSYNC);
+      files.removeLocal();
+      files.bringDatabaseBack(backup);
+      boolean removed = files.bringMembershipBack(backup);
+      services.start(Services.CLUSTERFS);
+      state.await("the file system works again", LIMIT, log, info -> removed || info.quorate());
+      unfinished.begin(
+          new FormationState.Work(work.kind(), work.target(), work.secret(), work.votes(), ""));
+      log.line("undone: this node is as it was before");
+      return true;
+    } catch (IOException stuck) {
+      log.warn(
+          "could not be undone ("
+              + stuck.getMessage()
+              + "): stop corosync and quorate-clusterfs,"
+              + " remove /etc/corosync/corosync.conf, move "
+              + backup
+              + "/* to "
+              + files.database()
+              + " and start quorate-clusterfs");
+      return false;
+    }
+  }
+}

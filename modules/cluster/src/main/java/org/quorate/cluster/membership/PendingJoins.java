@@ -1,0 +1,52 @@
+package org.quorate.cluster.membership;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.quorate.cluster.join.OneTimeSecret;
+import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * Nodes that were let in and are not there yet. Each is known again by a secret of its own, whose
+ * hash lies in {@code /etc/pve/priv/quorate-joining}; it has no vote until it is there, so that the
+ * others do not miss it when it never comes.
+ */
+final class PendingJoins {
+  private final Path directory;
+
+  PendingJoins(Path etcPve) {
+    this.directory = etcPve.resolve("priv/quorate-joining");
+  }
+
+  void expect(NodeName node, Secret secret) throws IOException {
+    Files.createDirectories(directory);
+    DurableFile.writeReplicated(
+        file(node), (OneTimeSecret.hash(secret.reveal()) + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Whether this is the node that was let in under the name. */
+  boolean isExpected(NodeName node, Secret secret) throws IOException {
+    try {
+      return ReadLimit.DEFAULT
+          .readString(file(node))
+          .strip()
+          .equals(OneTimeSecret.hash(secret.reveal()));
+    } catch (NoSuchFileException none) {
+      return false;
+    }
+  }
+
+  /** It is there, or will not come any more. */
+  void forget(NodeName node) throws IOException {
+    Files.deleteIfExists(file(node));
+  }
+
+  private Path file(NodeName node) {
+    return directory.resolve(node.value());
+  }
+}

@@ -1,0 +1,253 @@
+package org.quorate.cluster.pki;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.quorate.cluster.config.ClusterLock;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.pki.CertificateAuthorityRenewal.Decision;
+import org.quorate.cluster.pki.CertificateAuthorityRenewal.Step;
+import org.quorate.cluster.pki.CertificateAuthorityRenewal.TrustReport;
+import org.quorate.cluster.remote.NodeQuery;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery;
+import org.quorate.operations.journal.TrackedOperation;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out {@link CertificateAuthorityRenewal}: when somebody asks for it, and by itself before
+ * the authority ends. What one node began and did not end, because another was off, any node ends
+ * later.
+ */
+public final class CertificateAuthorityRenewer {
+  private static final Logger LOG = LoggerFactory.getLogger(CertificateAuthorityRenewer.class);
+  private static final String LOCK = "quorate-authority";
+  private static final Duration PAUSE = Duration.ofMillis(300);
+  private static final Duration LOOK_EVERY = Duration.ofMinutes(5);
+
+  /** Every node takes up new files within seconds; a busy one may take longer. */
+  public static final Duration LIMIT = Duration.ofSeconds(90);
+
+  /** The progress is in {@code /etc/pve}, so that any node can finish a renewal. */
+  public static final OperationKind KIND =
+      OperationKind.persistent("ca-renewal", "renewing").retriedEvery(LOOK_EVERY);
+
+  private static final String SUBJECT = "cluster";
+
+  private final Path etcPve;
+  private final ClusterState state;
+  private final ClusterKeys keys;
+  private final NodeName self;
+  private final Supplier<Optional<TrustReport>> own;
+  private final NodeQuery others;
+  private final Journal journal;
+  private final InstantSource clock;
+  private final Duration limit;
+
+  /**
+   * @param own this node's report; empty while it has no certificate
+   * @param limit how long a step waits for a node
+   */
+  public CertificateAuthorityRenewer(
+      Path etcPve,
+      ClusterState state,
+      NodeName self,
+      Supplier<Optional<TrustReport>> own,
+      NodeQuery others,
+      Journal journal,
+      InstantSource clock,
+      Duration limit) {
+    this.etcPve = etcPve;
+    this.state = state;
+    this.keys = new ClusterKeys(etcPve);
+    this.self = self;
+    this.own = own;
+    this.others = others;
+    this.journal = journal;
+    this.clock = clock;
+    this.limit = limit;
+  }
+
+  public void registerRecovery() {
+    journal.register(KIND, (operation, log) -> recover(log));
+  }
+
+  public void schedule(Scheduler scheduler) {
+    var unused = scheduler.after("ca-expiry", LOOK_EVERY, LOOK_EVERY, this::check);
+  }
+
+  /** Hands a renewal to the journal if the CA expires soon or any node left one unfinished. */
+  public void check() throws IOException {
+    if (isWritable() && isNeeded()) {
+      journal.detected(KIND.of(SUBJECT));
+    }
+  }
+
+  private boolean isWritable() throws IOException {
+    return !state.now().clustered() || state.isMember();
+  }
+
+  private boolean isNeeded() throws IOException {
+    return keys.isAuthorityDue(clock.instant()) || keys.authorities().isChanging();
+  }
+
+  /** Ends what was begun, and renews an authority that will end. */
+  private Recovery.Outcome recover(Progress log) throws IOException, InterruptedException {
+    if (!isWritable()) {
+      return Recovery.Outcome.RETRY;
+    }
+    if (isNeeded()) {
+      drive(false, log);
+    }
+    return Recovery.Outcome.DONE;
+  }
+
+  /**
+   * Makes a new authority, after what another attempt left is ended: a node that was removed
+   * meanwhile may know that one, too.
+   *
+   * @throws IOException when a node does not take part
+   */
+  public void renew(Progress log) throws IOException, InterruptedException {
+    try (TrackedOperation _ = journal.track(KIND.of(SUBJECT))) {
+      drive(true, log);
+    }
+    for (ClusterNode node : state.now().nodes()) {
+      if (keys.hasCustomKey(node.name())) {
+        log.line(
+            "the custom certificate of %s and its key were not replaced. If that key was exposed, install a certificate with a new key and revoke the old one."
+                .formatted(node.name()));
+      }
+    }
+  }
+
+  private void drive(boolean wanted, Progress log) throws IOException, InterruptedException {
+    boolean asked = wanted;
+    long end = System.nanoTime() + limit.toNanos();
+    while (true) {
+      Decision decision = step(asked);
+      switch (decision.step()) {
+        case ANNOUNCE -> log.line("made a new authority; each node learns to trust it");
+        case SWITCH -> log.line("the new authority signs; each node gets a new certificate");
+        case RETIRE -> log.line("the former authority is trusted no longer");
+        case DONE -> {
+          return;
+        }
+        case WAIT -> {
+          if (!keys.authorities().isChanging()) {
+            throw new IOException(notBegun(decision));
+          }
+          if (System.nanoTime() > end) {
+            throw new IOException(notEnded(decision));
+          }
+          Thread.sleep(PAUSE);
+        }
+      }
+      if (decision.step() != Step.WAIT) {
+        end = System.nanoTime() + limit.toNanos();
+        asked &= decision.step() != Step.ANNOUNCE;
+      }
+    }
+  }
+
+  private static String notBegun(Decision decision) {
+    return "nothing was changed: all nodes have to take part, and "
+        + names(decision)
+        + " cannot. Start it or upgrade it, or remove it with 'pvecm delnode'";
+  }
+
+  private static String notEnded(Decision decision) {
+    return "still waiting for "
+        + names(decision)
+        + ". It goes on by itself when all nodes are there; until then the former authority is"
+        + " trusted, too";
+  }
+
+  private static String names(Decision decision) {
+    return decision.waitingFor().stream().map(NodeName::value).collect(Collectors.joining(", "));
+  }
+
+  /** Asks all, decides, and does it; the files change by one node at a time. */
+  private Decision step(boolean asked) throws IOException, InterruptedException {
+    Map<NodeName, Optional<TrustReport>> reports = reports();
+    try (ClusterLock lock = ClusterLock.take(etcPve, LOCK)) {
+      Decision decision =
+          CertificateAuthorityRenewal.decide(
+              asked || keys.isAuthorityDue(clock.instant()), keys.authorities(), reports);
+      switch (decision.step()) {
+        case ANNOUNCE -> keys.announceAuthority(clock.instant());
+        case SWITCH -> keys.switchAuthority();
+        case RETIRE -> keys.retireAuthority();
+        case WAIT, DONE -> {}
+      }
+      return decision;
+    }
+  }
+
+  private Map<NodeName, Optional<TrustReport>> reports() throws IOException {
+    Map<NodeName, Optional<TrustReport>> reports = new TreeMap<>();
+    ClusterInfo info = state.now();
+    for (ClusterNode node : info.nodes()) {
+      reports.put(node.name(), node.member() ? ask(node.name()) : Optional.empty());
+    }
+    reports.put(info.node(), ask(info.node()));
+    return reports;
+  }
+
+  /** The CAs that this node trusts, for the node that renews. */
+  public Map<String, Object> report() {
+    TrustReport report =
+        own.get().orElseThrow(() -> new Refused("this node has no certificate yet"));
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("trusted", report.trusted().stream().map(Fingerprint::value).sorted().toList());
+    answer.put("issuer", report.issuer().value());
+    return answer;
+  }
+
+  private Optional<TrustReport> ask(NodeName node) {
+    if (node.equals(self)) {
+      return own.get();
+    }
+    try {
+      return read(others.ask(node));
+    } catch (IOException away) {
+      LOG.debug("the authority of {}: {}", node, away.getMessage()); // an older or a foreign node
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<TrustReport> read(@Nullable Object data) {
+    try {
+      if (data instanceof Map<?, ?> answer && answer.get("trusted") instanceof List<?> listed) {
+        Set<Fingerprint> trusted =
+            listed.stream()
+                .map(one -> Fingerprint.parse(String.valueOf(one)))
+                .collect(Collectors.toSet());
+        return Optional.of(
+            new TrustReport(trusted, Fingerprint.parse(String.valueOf(answer.get("issuer")))));
+      }
+    } catch (InvalidInput broken) {
+      LOG.debug("no answer: {}", broken.getMessage());
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,297 @@
+package org.quorate.cluster.pki;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.MessageDigest;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tls.TicketKeys;
+
+/**
+ * The key files under /etc/pve. A node alone makes all of them; one that joins finds the cluster's
+ * and only gets a new certificate from the cluster's authority.
+ */
+public final class ClusterKeys {
+  /** A certificate is replaced this long before it ends. */
+  private static final Duration RENEW_BEFORE = Duration.ofDays(14);
+
+  private static final int SERIAL_BITS = 64;
+
+  private final Path etcPve;
+  private final CertificateAuthorityFiles authority;
+  private final IntFunction<KeyPair> newKeys;
+  private final SecureRandom random = new SecureRandom();
+
+  /** Works on the files below {@code etcPve}, /etc/pve in life. */
+  public ClusterKeys(Path etcPve) {
+    this(etcPve, KeyPairs::rsa);
+  }
+
+  /**
+   * @param newKeys generates a key pair of that many bits
+   */
+  ClusterKeys(Path etcPve, IntFunction<KeyPair> newKeys) {
+    this.etcPve = etcPve;
+    this.newKeys = newKeys;
+    this.authority = new CertificateAuthorityFiles(etcPve);
+  }
+
+  public Path authorityCertificate() {
+    return authority.certificate();
+  }
+
+  public Path certificate(NodeName node) {
+    return nodeDirectory(node).resolve("pve-ssl.pem");
+  }
+
+  public Path key(NodeName node) {
+    return nodeDirectory(node).resolve("pve-ssl.key");
+  }
+
+  /**
+   * Makes what is missing, and a new certificate when the node's is not of this authority, does not
+   * name all its addresses, or ends soon.
+   *
+   * @return what was written, for the log; empty when all was there
+   * @throws IOException when /etc/pve cannot be written: no quorum, or not mounted
+   */
+  public List<Path> ensure(NodeName node, Collection<String> addresses, Instant now)
+      throws IOException {
+    List<Path> written = new ArrayList<>();
+    Files.createDirectories(etcPve.resolve("priv"));
+    Files.createDirectories(nodeDirectory(node));
+    createIfMissing(
+        authority::exist,
+        KeyPairs.AUTHORITY_BITS,
+        keys -> authority.create(newAuthority(keys, now), written));
+    createIfMissing(
+        () -> Files.exists(publicAuthKey()) && Files.exists(privateAuthKey()),
+        KeyPairs.NODE_BITS,
+        keys -> writeTicketKeys(keys, written));
+    createIfMissing(
+        () -> Files.exists(csrfKey()), KeyPairs.NODE_BITS, keys -> writeCsrfKey(keys, written));
+    if (!isGood(node, addresses, now)) {
+      issue(node, addresses, now, written);
+    }
+    return written;
+  }
+
+  /** The keys for tickets; the previous public key is still accepted. */
+  public TicketKeys ticketKeys() throws IOException {
+    List<PublicKey> checking = new ArrayList<>();
+    checking.add(Pem.publicKey(read(publicAuthKey()), publicAuthKey().toString()));
+    Path old = oldPublicAuthKey();
+    if (Files.exists(old)) {
+      checking.add(Pem.publicKey(read(old), old.toString()));
+    }
+    return new TicketKeys(
+        Pem.privateKey(read(privateAuthKey()), privateAuthKey().toString()),
+        List.copyOf(checking),
+        csrfSecret());
+  }
+
+  /** The certificate, as a new node shows its fingerprint or a peer pins it. */
+  public X509Certificate readCertificate(NodeName node) throws IOException {
+    return Pem.certificate(read(certificate(node)), certificate(node).toString());
+  }
+
+  /** The certificate that the node shows on port 8006: its administrator's, else the cluster's. */
+  public X509Certificate readShownCertificate(NodeName node) throws IOException {
+    Optional<CustomCertificate> own = ownCertificate(node);
+    return own.isPresent() ? own.get().chain().getFirst() : readCertificate(node);
+  }
+
+  /** Whether the node has a key that its administrator supplied, which no renewal replaces. */
+  public boolean hasCustomKey(NodeName node) {
+    return Files.exists(ownCertificateFiles(node).getLast());
+  }
+
+  Optional<CustomCertificate> ownCertificate(NodeName node) {
+    return CustomCertificate.read(nodeDirectory(node));
+  }
+
+  List<Path> ownCertificateFiles(NodeName node) {
+    return CustomCertificate.files(nodeDirectory(node));
+  }
+
+  /**
+   * Makes a new certificate for the node, whatever it has.
+   *
+   * @return what was written
+   */
+  public List<Path> replace(NodeName node, Collection<String> addresses, Instant now)
+      throws IOException {
+    List<Path> written = new ArrayList<>(ensure(node, addresses, now));
+    if (!written.contains(certificate(node))) {
+      issue(node, addresses, now, written);
+    }
+    return written;
+  }
+
+  /** Of the authority that signs; while it is renewed, others are trusted, too. */
+  public X509Certificate readAuthorityCertificate() throws IOException {
+    return authority.signing();
+  }
+
+  /** By whom the certificates of this cluster's nodes may be signed. */
+  List<X509Certificate> trustedAuthorities() throws IOException {
+    return authority.trusted();
+  }
+
+  /** Whether the authority ends soon; one that an administrator brought is his to renew. */
+  public boolean isAuthorityDue(Instant now) throws IOException {
+    X509Certificate present = authority.signing();
+    return CertificateAuthority.isMade(present)
+        && CertificateAuthorityRenewal.isDue(present.getNotAfter().toInstant(), now);
+  }
+
+  /** How far a renewal of the authority is. */
+  public CertificateAuthorityRenewal.Authorities authorities() throws IOException {
+    return authority.state();
+  }
+
+  /** Makes a new authority that all nodes are to trust beside the present one. */
+  public void announceAuthority(Instant now) throws IOException {
+    authority.announce(newAuthority(newKeys.apply(KeyPairs.AUTHORITY_BITS), now));
+  }
+
+  /** The announced authority signs from now on. */
+  public void switchAuthority() throws IOException {
+    authority.switchOver();
+  }
+
+  /**
+   * Ends the trust in the former authority. Whoever had its key had those for tickets, too: they
+   * are replaced, and users log in again.
+   */
+  public void retireAuthority() throws IOException {
+    Files.deleteIfExists(oldPublicAuthKey());
+    writeTicketKeys(newKeys.apply(KeyPairs.NODE_BITS), new ArrayList<>());
+    writeCsrfKey(newKeys.apply(KeyPairs.NODE_BITS), new ArrayList<>());
+    authority.retire();
+  }
+
+  private interface KeyWriter {
+    void write(KeyPair keys) throws IOException;
+  }
+
+  /**
+   * Checks again after generating the key, which can take minutes on a slow host: if the node has
+   * joined a cluster meanwhile, /etc/pve is the cluster's, whose keys must not be replaced.
+   */
+  private void createIfMissing(BooleanSupplier exists, int bits, KeyWriter writer)
+      throws IOException {
+    if (!exists.getAsBoolean()) {
+      KeyPair keys = newKeys.apply(bits);
+      if (!exists.getAsBoolean()) {
+        writer.write(keys);
+      }
+    }
+  }
+
+  private CertificateAuthority newAuthority(KeyPair keys, Instant now) {
+    return CertificateAuthority.create(UUID.randomUUID().toString(), keys, nextSerial(), now);
+  }
+
+  private void writeTicketKeys(KeyPair keys, List<Path> written) throws IOException {
+    SharedFile.secret(privateAuthKey(), Pem.write(keys.getPrivate()), written);
+    SharedFile.open(publicAuthKey(), Pem.write(keys.getPublic()), written);
+  }
+
+  private void writeCsrfKey(KeyPair keys, List<Path> written) throws IOException {
+    SharedFile.secret(csrfKey(), Pem.write(keys.getPrivate()), written);
+  }
+
+  private boolean isGood(NodeName node, Collection<String> addresses, Instant now)
+      throws IOException {
+    if (!Files.exists(certificate(node)) || !Files.exists(key(node))) {
+      return false;
+    }
+    try {
+      X509Certificate certificate = readCertificate(node);
+      certificate.verify(readAuthorityCertificate().getPublicKey());
+      return certificate.getNotAfter().toInstant().isAfter(now.plus(RENEW_BEFORE))
+          && CertificateNames.of(certificate).containsAll(addresses);
+    } catch (GeneralSecurityException | InvalidInput foreign) {
+      return false;
+    }
+  }
+
+  private void issue(NodeName node, Collection<String> addresses, Instant now, List<Path> written)
+      throws IOException {
+    KeyPair keys = newKeys.apply(KeyPairs.NODE_BITS);
+    Files.createDirectories(nodeDirectory(node));
+    BigInteger serial = nextSerial();
+    X509Certificate issued =
+        authority.authority().issue(node, keys.getPublic(), List.copyOf(addresses), serial, now);
+    SharedFile.secret(key(node), Pem.write(keys.getPrivate()), written);
+    SharedFile.open(certificate(node), Pem.write(issued), written);
+    SharedFile.secret(
+        etcPve.resolve("priv/pve-root-ca.srl"),
+        serial.toString(16).toUpperCase(Locale.ROOT) + "\n",
+        written);
+  }
+
+  /** Random, so that two nodes that issue at once do not give the same; the file names the last. */
+  private BigInteger nextSerial() {
+    return new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS - 1);
+  }
+
+  private SecretKey csrfSecret() throws IOException {
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256")
+              .digest(read(csrfKey()).getBytes(StandardCharsets.UTF_8));
+      return new SecretKeySpec(Base64.getEncoder().encode(digest), TicketKeys.HMAC);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("no SHA-256: " + e.getMessage(), e);
+    }
+  }
+
+  private Path nodeDirectory(NodeName node) {
+    return etcPve.resolve("nodes").resolve(node.value());
+  }
+
+  private Path publicAuthKey() {
+    return etcPve.resolve("authkey.pub");
+  }
+
+  /** Still accepted where Proxmox VE's daily rotation left it. */
+  private Path oldPublicAuthKey() {
+    return etcPve.resolve("authkey.pub.old");
+  }
+
+  private Path privateAuthKey() {
+    return etcPve.resolve("priv/authkey.key");
+  }
+
+  private Path csrfKey() {
+    return etcPve.resolve("pve-www.key");
+  }
+
+  private static String read(Path file) throws IOException {
+    return ReadLimit.DEFAULT.readString(file);
+  }
+}

@@ -1,0 +1,80 @@
+package org.quorate.cluster.pki;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.io.ReadLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A certificate that the administrator brought for port 8006: {@code pveproxy-ssl.pem} and {@code
+ * pveproxy-ssl.key} in the node's directory.
+ *
+ * @param chain the node's first, then those that vouch for it
+ */
+record CustomCertificate(PrivateKey key, List<X509Certificate> chain) {
+  private static final Logger LOG = LoggerFactory.getLogger(CustomCertificate.class);
+
+  CustomCertificate {
+    chain = List.copyOf(chain);
+  }
+
+  /** Without the private key. */
+  @Override
+  public String toString() {
+    return "certificate of " + chain.getFirst().getSubjectX500Principal();
+  }
+
+  /** The files, in the order in which they are to be looked at. */
+  static List<Path> files(Path nodeDirectory) {
+    return List.of(
+        nodeDirectory.resolve("pveproxy-ssl.pem"), nodeDirectory.resolve("pveproxy-ssl.key"));
+  }
+
+  /** Empty when there is none, or none that could be used: the log tells why. */
+  static Optional<CustomCertificate> read(Path nodeDirectory) {
+    List<Path> files = files(nodeDirectory);
+    if (!files.stream().allMatch(Files::exists)) {
+      return Optional.empty();
+    }
+    Path certificate = files.getFirst();
+    Path key = files.getLast();
+    try {
+      return Optional.of(
+          of(
+              ReadLimit.DEFAULT.readString(key),
+              ReadLimit.DEFAULT.readString(certificate),
+              certificate.toString()));
+    } catch (IOException | InvalidInput unusable) {
+      LOG.warn("port 8006 keeps the cluster's certificate: {}", unusable.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Reads a key and its certificate.
+   *
+   * @param where the certificate's file, for the message
+   * @throws InvalidInput when one is damaged, or they do not belong together
+   */
+  static CustomCertificate of(String key, String certificates, String where) {
+    CustomCertificate own =
+        new CustomCertificate(
+            Pem.privateKey(key, "the key of " + where), Pem.certificates(certificates, where));
+    own.requireTogether(where);
+    return own;
+  }
+
+  /** While both files are being replaced they may not fit for a moment. */
+  private void requireTogether(String where) {
+    if (!KeyPairs.fit(key, chain.getFirst().getPublicKey())) {
+      throw new InvalidInput("the key of " + where + " is another one's");
+    }
+  }
+}

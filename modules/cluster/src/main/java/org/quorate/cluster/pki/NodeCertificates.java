@@ -1,0 +1,104 @@
+package org.quorate.cluster.pki;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.io.ReadLimit;
+
+/** A node's certificates as files, and its administrator's own one, which port 8006 shows. */
+public final class NodeCertificates {
+  private final ClusterKeys keys;
+  private final NodeName node;
+
+  public NodeCertificates(ClusterKeys keys, NodeName node) {
+    this.keys = keys;
+    this.node = node;
+  }
+
+  /** The authority's, the cluster's for this node, and the administrator's if there is one. */
+  public List<Map<String, Object>> all() throws IOException {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (Path file :
+        List.of(keys.authorityCertificate(), keys.certificate(node), ownCertificate())) {
+      if (Files.exists(file)) {
+        try {
+          rows.add(row(file, Pem.certificate(ReadLimit.DEFAULT.readString(file), file.toString())));
+        } catch (InvalidInput damaged) {
+          // Port 8006 does not show it either, and the log says why.
+        }
+      }
+    }
+    return rows;
+  }
+
+  /**
+   * Takes a certificate for port 8006.
+   *
+   * @param certificates PEM, the node's first, then those that vouch for it
+   * @param key PEM; without it the one that is there stays
+   * @param replace also when there is one
+   * @return the certificate
+   * @throws Refused when they do not fit
+   */
+  public Map<String, Object> take(String certificates, Optional<String> key, boolean replace)
+      throws IOException {
+    if (!replace && Files.exists(ownCertificate())) {
+      throw Refused.parameter(
+          "force", "the node has a certificate of its own: give 'force' to replace it");
+    }
+    if (key.isEmpty() && !Files.exists(ownKey())) {
+      throw Refused.parameter("key", "the node has no key for it yet: give the certificate's");
+    }
+    String keyText = key.isPresent() ? key.get() : ReadLimit.DEFAULT.readString(ownKey());
+    CustomCertificate own = checked(keyText, certificates);
+    StringBuilder chain = new StringBuilder();
+    own.chain().forEach(one -> chain.append(Pem.write(one)));
+    // Between the two files there is none, rather than one that does not fit its key.
+    Files.deleteIfExists(ownCertificate());
+    if (key.isPresent()) {
+      SharedFile.secret(ownKey(), Pem.write(own.key()), new ArrayList<>());
+    }
+    SharedFile.open(ownCertificate(), chain.toString(), new ArrayList<>());
+    return row(ownCertificate(), own.chain().getFirst());
+  }
+
+  private static CustomCertificate checked(String key, String certificates) {
+    try {
+      Pem.certificates(certificates, "the text");
+    } catch (InvalidInput unusable) {
+      throw Refused.parameter("certificates", String.valueOf(unusable.getMessage()));
+    }
+    try {
+      return CustomCertificate.of(key, certificates, "the text");
+    } catch (InvalidInput unusable) {
+      throw Refused.parameter(
+          "key", unusable.getMessage() + ": give the certificate's, without a passphrase");
+    }
+  }
+
+  /** Has port 8006 show the cluster's certificate again. */
+  public void removeOwn() throws IOException {
+    Files.deleteIfExists(ownCertificate());
+    Files.deleteIfExists(ownKey());
+  }
+
+  private Path ownCertificate() {
+    return keys.ownCertificateFiles(node).getFirst();
+  }
+
+  private Path ownKey() {
+    return keys.ownCertificateFiles(node).getLast();
+  }
+
+  private static Map<String, Object> row(Path file, X509Certificate certificate) {
+    return CertificateRow.of(String.valueOf(file.getFileName()), certificate);
+  }
+}

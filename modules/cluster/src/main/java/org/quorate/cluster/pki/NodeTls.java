@@ -1,0 +1,319 @@
+package org.quorate.cluster.pki;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * The node's identity in TLS, serving and asking. {@link #reload} takes up new files while
+ * connections go on: joining a cluster replaces certificate and authority under the running daemon.
+ */
+public final class NodeTls {
+  /** The cluster's certificate, which the other nodes know. */
+  private static final String ALIAS = "node";
+
+  /** The administrator's, for those who ask. */
+  private static final String OWN = "own";
+
+  private record Identity(
+      PrivateKey key,
+      X509Certificate certificate,
+      List<X509Certificate> authorities,
+      Optional<CustomCertificate> own,
+      List<String> stamp) {
+
+    /** Without the private key. */
+    @Override
+    public String toString() {
+      return "identity of " + certificate.getSubjectX500Principal();
+    }
+  }
+
+  private final ClusterKeys keys;
+  private final NodeName node;
+  private volatile Identity identity;
+
+  private NodeTls(ClusterKeys keys, NodeName node, Identity identity) {
+    this.keys = keys;
+    this.node = node;
+    this.identity = identity;
+  }
+
+  /**
+   * Reads the node's files.
+   *
+   * @throws IOException when they are not there (call {@link ClusterKeys#ensure} first)
+   */
+  public static NodeTls load(ClusterKeys keys, NodeName node) throws IOException {
+    return new NodeTls(keys, node, read(keys, node));
+  }
+
+  /**
+   * Reads the files again if they changed.
+   *
+   * @return whether they did
+   */
+  public boolean reload() throws IOException {
+    if (stamp(keys, node).equals(identity.stamp())) {
+      return false;
+    }
+    identity = read(keys, node);
+    return true;
+  }
+
+  public X509Certificate certificate() {
+    return identity.certificate();
+  }
+
+  /**
+   * Whether a client showed a node's certificate that still counts. A connection, or a session that
+   * is taken up again, may be older than the authority that is trusted now.
+   */
+  public boolean isNode(Certificate[] shown) {
+    return shown.length > 0 && shown[0] instanceof X509Certificate leaf && issuer(leaf).isPresent();
+  }
+
+  /** What this node says of itself while the authority is renewed. */
+  public Optional<CertificateAuthorityRenewal.TrustReport> trustReport() {
+    Identity now = identity;
+    Set<Fingerprint> trusted =
+        now.authorities().stream().map(Fingerprint::of).collect(Collectors.toSet());
+    return issuer(now.certificate())
+        .map(
+            issuer -> new CertificateAuthorityRenewal.TrustReport(trusted, Fingerprint.of(issuer)));
+  }
+
+  private Optional<X509Certificate> issuer(X509Certificate leaf) {
+    return identity.authorities().stream()
+        .filter(authority -> isSignedBy(leaf, authority))
+        .findFirst();
+  }
+
+  private static boolean isSignedBy(X509Certificate leaf, X509Certificate authority) {
+    try {
+      leaf.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException other) {
+      return false;
+    }
+  }
+
+  /**
+   * For the server: shows the node's certificate; a client's must be of the cluster's authority.
+   */
+  public SSLContext serving() {
+    return context(new Trust(null));
+  }
+
+  /** For asking one node: its certificate must be of the cluster's authority and carry its name. */
+  public SSLContext asking(NodeName other) {
+    return context(new Trust(other));
+  }
+
+  private SSLContext context(Trust trust) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(new KeyManager[] {new Keys()}, new TrustManager[] {trust}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("TLS cannot be set up: " + e.getMessage(), e);
+    }
+  }
+
+  private static Identity read(ClusterKeys keys, NodeName node) throws IOException {
+    List<String> stamp = stamp(keys, node);
+    return new Identity(
+        Pem.privateKey(ReadLimit.DEFAULT.readString(keys.key(node)), keys.key(node).toString()),
+        keys.readCertificate(node),
+        keys.trustedAuthorities(),
+        keys.ownCertificate(node),
+        stamp);
+  }
+
+  /** The times of /etc/pve are whole seconds, in which an authority may come and go. */
+  private static List<String> stamp(ClusterKeys keys, NodeName node) throws IOException {
+    List<String> out = new ArrayList<>();
+    for (Path file : List.of(keys.key(node), keys.certificate(node), keys.authorityCertificate())) {
+      out.add(stamp(file));
+    }
+    for (Path file : keys.ownCertificateFiles(node)) {
+      out.add(Files.exists(file) ? stamp(file) : "");
+    }
+    return out;
+  }
+
+  private static String stamp(Path file) throws IOException {
+    return Files.getLastModifiedTime(file) + " " + Files.size(file);
+  }
+
+  /** Always the newest key. */
+  private final class Keys extends X509ExtendedKeyManager {
+    @Override
+    public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
+      return new String[] {ALIAS};
+    }
+
+    @Override
+    public String chooseClientAlias(
+        String[] keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
+      return ALIAS;
+    }
+
+    @Override
+    public String chooseEngineClientAlias(
+        String[] keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+      return ALIAS;
+    }
+
+    @Override
+    public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
+      return new String[] {ALIAS, OWN};
+    }
+
+    @Override
+    public @Nullable String chooseServerAlias(
+        String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
+      return serving(keyType);
+    }
+
+    @Override
+    public @Nullable String chooseEngineServerAlias(
+        String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+      return serving(keyType);
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+      Identity now = identity;
+      return own(now, alias)
+          .map(own -> own.chain().toArray(X509Certificate[]::new))
+          .orElseGet(() -> new X509Certificate[] {now.certificate()});
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+      Identity now = identity;
+      return own(now, alias).map(CustomCertificate::key).orElse(now.key());
+    }
+
+    private static Optional<CustomCertificate> own(Identity now, String alias) {
+      return now.own().filter(own -> alias.equals(OWN));
+    }
+
+    private @Nullable String serving(String keyType) {
+      Identity now = identity;
+      if (now.own().isPresent()) {
+        return isOf(keyType, now.own().get().key()) ? OWN : null;
+      }
+      return isOf(keyType, now.key()) ? ALIAS : null;
+    }
+
+    private static boolean isOf(String keyType, PrivateKey key) {
+      return keyType.equals(key.getAlgorithm().equals("ECDSA") ? "EC" : key.getAlgorithm());
+    }
+  }
+
+  /**
+   * Trusts what the cluster's authority signed, and while that is renewed both. Which name a peer
+   * must have is known here (a node is asked by an address that may change), so the address is not
+   * compared.
+   */
+  private final class Trust extends X509ExtendedTrustManager {
+    private final @Nullable NodeName wanted;
+
+    Trust(@Nullable NodeName wanted) {
+      this.wanted = wanted;
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(
+        X509Certificate[] chain, String authType, @Nullable Socket socket)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(
+        X509Certificate[] chain, String authType, @Nullable Socket socket)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(
+        X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(
+        X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
+        throws CertificateException {
+      check(chain);
+    }
+
+    /** Named in the handshake, so that browsers do not offer certificates of others. */
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return identity.authorities().toArray(X509Certificate[]::new);
+    }
+
+    /** What its administrator brought is in the files that all nodes share. */
+    private boolean isOwnOf(NodeName other, X509Certificate leaf) {
+      return keys.ownCertificate(other)
+          .filter(own -> own.chain().getFirst().equals(leaf))
+          .isPresent();
+    }
+
+    private void check(X509Certificate[] chain) throws CertificateException {
+      X509Certificate leaf = chain[0];
+      if (wanted != null && isOwnOf(wanted, leaf)) {
+        return;
+      }
+      leaf.checkValidity();
+      if (issuer(leaf).isEmpty()) {
+        throw new CertificateException("the certificate is not of this cluster");
+      }
+      if (leaf.getBasicConstraints() >= 0) {
+        throw new CertificateException("an authority's certificate is not a node's");
+      }
+      if (wanted != null && !CertificateNames.of(leaf).contains(wanted.value())) {
+        throw new CertificateException("the certificate is not of node " + wanted);
+      }
+    }
+  }
+}

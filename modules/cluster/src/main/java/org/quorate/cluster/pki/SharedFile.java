@@ -1,0 +1,41 @@
+package org.quorate.cluster.pki;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Set;
+import org.quorate.model.io.DurableFile;
+
+/** Writes a file of /etc/pve whole or not at all; /etc/pve sets owners and modes itself. */
+final class SharedFile {
+  private static final Set<PosixFilePermission> SECRET =
+      PosixFilePermissions.fromString("rw-------");
+  private static final Set<PosixFilePermission> PUBLIC =
+      PosixFilePermissions.fromString("rw-r-----");
+
+  private SharedFile() {}
+
+  /**
+   * For root alone.
+   *
+   * @param written gets the file
+   */
+  static void secret(Path file, String text, List<Path> written) throws IOException {
+    write(file, text, SECRET, written);
+  }
+
+  /** For those who may read /etc/pve. */
+  static void open(Path file, String text, List<Path> written) throws IOException {
+    write(file, text, PUBLIC, written);
+  }
+
+  private static void write(
+      Path file, String text, Set<PosixFilePermission> mode, List<Path> written)
+      throws IOException {
+    DurableFile.writeReplicated(file, text.getBytes(StandardCharsets.UTF_8), mode);
+    written.add(file);
+  }
+}

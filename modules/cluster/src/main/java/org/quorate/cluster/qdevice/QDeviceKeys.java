@@ -1,0 +1,111 @@
+package org.quorate.cluster.qdevice;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
+
+/**
+ * A node's keys for the witness, in the database that corosync-qdevice reads. All nodes of a
+ * cluster have the same certificate.
+ */
+public final class QDeviceKeys {
+  private static final String TOOL = "corosync-qdevice-net-certutil";
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final Path database;
+  private final QDeviceTools tools;
+
+  /**
+   * @param database normally {@code /etc/corosync/qdevice/net/nssdb}
+   */
+  QDeviceKeys(Path database, QDeviceTools tools) {
+    this.database = database;
+    this.tools = tools;
+  }
+
+  boolean exist() {
+    return Files.isDirectory(database);
+  }
+
+  /** Begins anew, trusting the witness' authority. */
+  void begin(byte[] authority) throws IOException, InterruptedException {
+    remove();
+    with(authority, file -> run("-i", "-c", file.toString()));
+  }
+
+  /** What the witness has to sign. */
+  byte[] request(String cluster) throws IOException, InterruptedException {
+    run("-r", "-n", cluster);
+    return ReadLimit.DEFAULT.readBytes(database.resolve("qdevice-net-node.crq"));
+  }
+
+  /**
+   * Takes the signed certificate.
+   *
+   * @return certificate and key as the other nodes take them
+   */
+  byte[] complete(byte[] certificate) throws IOException, InterruptedException {
+    with(certificate, file -> run("-M", "-c", file.toString()));
+    return ReadLimit.DEFAULT.readBytes(database.resolve("qdevice-net-node.p12"));
+  }
+
+  /** Takes what another node has. */
+  void take(byte[] authority, byte[] bundle) throws IOException, InterruptedException {
+    begin(authority);
+    with(bundle, file -> run("-m", "-c", file.toString()));
+  }
+
+  void remove() throws IOException {
+    if (!exist()) {
+      return;
+    }
+    try (Stream<Path> all = Files.walk(database)) {
+      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
+  }
+
+  private interface Use {
+    void of(Path file) throws IOException, InterruptedException;
+  }
+
+  private static void with(byte[] content, Use use) throws IOException, InterruptedException {
+    Path file =
+        Files.createTempFile(
+            "witness",
+            "",
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try {
+      Files.write(file, content);
+      use.of(file);
+    } finally {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private void run(String... words) throws IOException, InterruptedException {
+    List<String> argv = new ArrayList<>(List.of(TOOL));
+    argv.addAll(List.of(words));
+    Program.Result result;
+    try {
+      result = tools.run(argv, LIMIT);
+    } catch (IOException missing) {
+      throw new IOException(
+          "'" + TOOL + "' cannot be run: install the package corosync-qdevice on every node",
+          missing);
+    }
+    if (result.exitCode() != 0) {
+      String said = (result.errors().isBlank() ? result.output() : result.errors()).strip();
+      throw new IOException(TOOL + " failed: " + said.replaceAll("\\s*\\R\\s*", "; "));
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package org.quorate.cluster.qdevice;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.quorate.cluster.config.QDeviceVote;
+import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.UserId;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes whether the witness votes for this node, and writes to the cluster log when that
+ * changes. Every node does so for itself: the witness may be unreachable from only one.
+ */
+public final class QDeviceMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(QDeviceMonitor.class);
+  private static final Duration PERIOD = Duration.ofSeconds(3);
+
+  /** corosync-qdevice takes some seconds to connect after a boot or a setup. */
+  static final int MISSES = 4;
+
+  private static final int SYSLOG_WARNING = 4;
+  private static final int SYSLOG_NOTICE = 5;
+
+  /** Where the news goes. */
+  interface Cluster {
+    void publish(boolean votes) throws IOException;
+
+    void log(int priority, String line) throws IOException;
+  }
+
+  private final Path conf;
+  private final NodeName self;
+  private final Supplier<Optional<Boolean>> vote;
+  private final Cluster cluster;
+
+  /** Looks in a row without the vote. */
+  private int misses;
+
+  /** Whether the cluster log's last entry says that the witness does not vote. */
+  private boolean reported;
+
+  QDeviceMonitor(Path etcPve, NodeName self, Supplier<Optional<Boolean>> vote, Cluster cluster) {
+    this.conf = etcPve.resolve("corosync.conf");
+    this.self = self;
+    this.vote = vote;
+    this.cluster = cluster;
+  }
+
+  /** Schedules the check of this node's QDevice vote. */
+  public static void schedule(
+      Scheduler scheduler, Path etcPve, NodeName self, ClusterFsClient clusterFs) {
+    Cluster cluster =
+        new Cluster() {
+          @Override
+          public void publish(boolean votes) throws IOException {
+            byte[] value = (votes ? "1" : "0").getBytes(StandardCharsets.UTF_8);
+            clusterFs.statusSet(Votes.WITNESS_KEY, value);
+          }
+
+          @Override
+          public void log(int priority, String line) throws IOException {
+            clusterFs.log(priority, UserId.ROOT.toString(), "qdevice", line);
+          }
+        };
+    QDeviceMonitor watch = new QDeviceMonitor(etcPve, self, QDeviceVote::ofThisNode, cluster);
+    var unused =
+        scheduler.every(
+            "qdevice-vote",
+            PERIOD,
+            () -> {
+              try {
+                watch.look();
+              } catch (IOException | InvalidInput again) {
+                LOG.debug("cannot report the witness's vote: {}", again.getMessage());
+              }
+            });
+  }
+
+  /** Looks once. An entry that cannot be written is tried again by the next look. */
+  void look() throws IOException {
+    if (!Files.exists(conf)) {
+      return;
+    }
+    Optional<String> witness = CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(conf)).witness();
+    if (witness.isEmpty()) {
+      misses = 0;
+      reported = false;
+      return;
+    }
+    Optional<Boolean> votes = vote.get();
+    if (votes.isEmpty()) {
+      return;
+    }
+    misses = votes.get() ? 0 : Math.min(MISSES, misses + 1);
+    if (misses == MISSES && !reported) {
+      cluster.log(
+          SYSLOG_WARNING,
+          ("the witness (QDevice) %s does not vote for node %s: the cluster tolerates fewer node"
+                  + " failures. See 'pvecm qdevice status'")
+              .formatted(witness.get(), self));
+      reported = true;
+    } else if (votes.get() && reported) {
+      cluster.log(
+          SYSLOG_NOTICE,
+          "the witness (QDevice) %s votes for node %s again".formatted(witness.get(), self));
+      reported = false;
+    }
+    cluster.publish(votes.get());
+  }
+}

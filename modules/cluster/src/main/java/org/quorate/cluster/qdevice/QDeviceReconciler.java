@@ -1,0 +1,75 @@
+package org.quorate.cluster.qdevice;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.host.system.Services;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's quorum device as corosync.conf says: with a witness it has the cluster's keys
+ * and corosync-qdevice runs, without one neither. A device that was set up by hand, whose keys are
+ * not shared, is left alone.
+ */
+public final class QDeviceReconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(QDeviceReconciler.class);
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(3);
+  private static final String SERVICE = "corosync-qdevice";
+
+  private final Path etcPve;
+  private final Path marker;
+  private final QDeviceKeys keys;
+  private final Services services;
+
+  /** Whether the service was started since this daemon began. */
+  private boolean begun;
+
+  public QDeviceReconciler(Path etcPve, Path etcCorosync, Services services) {
+    Path device = etcCorosync.resolve("qdevice/net");
+    this.etcPve = etcPve;
+    this.marker = device.resolve("from-cluster");
+    this.keys = new QDeviceKeys(device.resolve("nssdb"), Program::run);
+    this.services = services;
+  }
+
+  /** Looks once, and does what is missing. */
+  void look() throws IOException, InterruptedException {
+    Path file = etcPve.resolve("corosync.conf");
+    if (!Files.exists(file)) {
+      return;
+    }
+    boolean wanted = CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(file)).witness().isPresent();
+    Optional<SharedQDeviceKeys> shared = SharedQDeviceKeys.read(etcPve.resolve("priv/qdevice"));
+    boolean ours = Files.exists(marker);
+    if (wanted && shared.isPresent()) {
+      String fingerprint = shared.get().fingerprint();
+      boolean taken = ours && ReadLimit.DEFAULT.readString(marker).equals(fingerprint);
+      if (!taken) {
+        keys.take(shared.get().authority(), shared.get().bundle());
+        Files.writeString(marker, fingerprint);
+        services.restart(SERVICE);
+        LOG.info("this node asks the cluster's witness now");
+      } else if (!begun) {
+        services.start(SERVICE);
+      }
+      begun = true;
+    } else if (!wanted && ours) {
+      services.stop(SERVICE);
+      keys.remove();
+      Files.delete(marker);
+      begun = false;
+      LOG.info("this node asks no witness any more");
+    }
+  }
+
+  public void schedule(Scheduler scheduler) {
+    var unused = scheduler.after("qdevice-service", LOOK_EVERY, LOOK_EVERY, this::look);
+  }
+}

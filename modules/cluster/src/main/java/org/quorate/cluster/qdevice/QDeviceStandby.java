@@ -1,0 +1,64 @@
+package org.quorate.cluster.qdevice;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * The witness as nodes come and go: it votes while their number is even, where it breaks a tie, and
+ * rests while it is odd, where the cluster would only depend on it. One that was set up for an odd
+ * number on purpose, or by hand, is left alone.
+ */
+public final class QDeviceStandby {
+  private static final String FORCED = "lms";
+
+  private final Path keys;
+  private final Path address;
+
+  public QDeviceStandby(Path etcPve) {
+    this.keys = etcPve.resolve("priv/qdevice");
+    this.address = keys.resolve("resting");
+  }
+
+  /**
+   * A configuration whose nodes changed, with its witness as it fits.
+   *
+   * @param notes gets a sentence when the witness begins or ends to rest
+   */
+  public CorosyncConf fit(CorosyncConf conf, List<String> notes) throws IOException {
+    boolean even = conf.nodes().stream().filter(node -> node.votes() > 0).count() % 2 == 0;
+    Optional<String> votes = conf.witness();
+    Optional<String> rests = address();
+    if (SharedQDeviceKeys.read(keys).isEmpty()) {
+      return conf;
+    }
+    if (votes.isPresent() && !even && !conf.witnessAlgorithm().equals(FORCED)) {
+      Files.writeString(address, votes.get() + "\n");
+      notes.add(
+          "the witness "
+              + votes.get()
+              + " rests while the number of nodes is odd: the cluster bears as much without it");
+      return conf.withoutWitness();
+    }
+    if (votes.isEmpty() && even && rests.isPresent()) {
+      notes.add("the witness " + rests.get() + " votes again");
+      return conf.withWitness(rests.get()); // the note of its rest is passed over from now on
+    }
+    return conf;
+  }
+
+  /** The witness that rests. */
+  Optional<String> address() throws IOException {
+    try {
+      return Optional.of(ReadLimit.DEFAULT.readString(address).strip())
+          .filter(text -> !text.isEmpty());
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,12 @@
+package org.quorate.cluster.qdevice;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.model.process.Program;
+
+/** Runs corosync-qdevice's programs, which know by themselves where their files are. */
+@FunctionalInterface
+public interface QDeviceTools {
+  Program.Result run(List<String> argv, Duration limit) throws IOException, InterruptedException;
+}

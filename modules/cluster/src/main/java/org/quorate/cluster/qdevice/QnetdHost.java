@@ -1,0 +1,85 @@
+package org.quorate.cluster.qdevice;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.process.Program;
+
+/**
+ * The host with corosync-qnetd. What has to be done there are two commands for a shell: run over
+ * ssh, or pasted by an administrator. Each prints one line of Base64.
+ *
+ * @param address its name or address
+ * @param from this host's address from which it is asked; any when empty
+ */
+public record QnetdHost(String address, Optional<String> from) {
+  private static final String AUTHORITY = "/etc/corosync/qnetd/nssdb/qnetd-cacert.crt";
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final int MAX_BYTES = 64 << 10;
+
+  public QnetdHost {
+    if (!address.matches("[A-Za-z0-9][A-Za-z0-9.:-]{0,253}")) {
+      throw new InvalidInput("'" + Quoted.of(address) + "' is not the address of a host");
+    }
+  }
+
+  /** Prints its authority, which is made when there is none. */
+  static String tellAuthority() {
+    return "corosync-qnetd-certutil -i >/dev/null 2>&1; base64 -w0 " + AUTHORITY + "; echo";
+  }
+
+  /** Signs the nodes' certificate and prints it. */
+  static String sign(byte[] request, String cluster) {
+    if (!cluster.matches("[A-Za-z0-9][A-Za-z0-9_.-]*")) {
+      throw new InvalidInput(
+          "the cluster's name '" + Quoted.of(cluster) + "' cannot be in a witness' certificate");
+    }
+    return "f=$(mktemp) && echo "
+        + Base64.getEncoder().encodeToString(request)
+        + " | base64 -d >$f && corosync-qnetd-certutil -s -c $f -n "
+        + cluster
+        + " >/dev/null && base64 -w0 /etc/corosync/qnetd/nssdb/cluster-"
+        + cluster
+        + ".crt; rm -f $f; echo";
+  }
+
+  /** Runs such a command there. */
+  byte[] run(String command) throws IOException, InterruptedException {
+    List<String> ssh =
+        new ArrayList<>(List.of("ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"));
+    from.ifPresent(own -> ssh.addAll(List.of("-b", own)));
+    ssh.addAll(List.of("root@" + address, "sh"));
+    Program.Result result = Program.run(ssh, command + "\n", LIMIT);
+    if (result.exitCode() != 0 || result.output().isBlank()) {
+      throw new IOException(
+          "the witness "
+              + address
+              + " did not do it ("
+              + result.errors().replaceAll("\\s*\\R\\s*", "; ")
+              + "): install corosync-qnetd there and let this node in ('ssh-copy-id root@"
+              + address
+              + "'), or do it without ssh: 'pvecm qdevice setup "
+              + address
+              + " --manual'");
+    }
+    return decoded(result.output());
+  }
+
+  /** What such a command printed. */
+  static byte[] decoded(String printed) {
+    String text = printed.replaceAll("\\s", "");
+    if (text.isEmpty() || text.length() > MAX_BYTES) {
+      throw new InvalidInput("that is not what the witness printed: copy its whole last line");
+    }
+    try {
+      return Base64.getDecoder().decode(text);
+    } catch (IllegalArgumentException cut) {
+      throw new InvalidInput("that is not what the witness printed: copy its whole last line");
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package org.quorate.cluster.removal;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.quorate.ha.files.FenceCheckFiles;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.LedgerFile;
+import org.quorate.ha.files.OperatorOff;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
+
+/**
+ * Removes what a node that left has in {@code /etc/pve}. Each step may be done again, so that the
+ * same command ends what was interrupted.
+ */
+public final class NodeCleanup {
+  private interface Edit {
+    ConfigWithoutNode of(String text, NodeName node);
+  }
+
+  private static final Map<String, Edit> EDITS = edits();
+  private static final List<String> GUESTS = List.of("qemu-server", "lxc");
+
+  private final Tree tree;
+  private final FileLock lock;
+
+  public NodeCleanup(Tree tree, FileLock lock) {
+    this.tree = tree;
+    this.lock = lock;
+  }
+
+  private static Map<String, Edit> edits() {
+    Map<String, Edit> edits = new LinkedHashMap<>();
+    edits.put("storage.cfg", ConfigWithoutNode::storages);
+    edits.put("ha/rules.cfg", ConfigWithoutNode::placement);
+    edits.put("ha/groups.cfg", ConfigWithoutNode::placement);
+    edits.put("ha/fence.cfg", ConfigWithoutNode::fenceDevices);
+    edits.put("ha/quorate-sites.cfg", ConfigWithoutNode::sites);
+    edits.put("priv/known_hosts", ConfigWithoutNode::knownHost);
+    edits.put("priv/authorized_keys", ConfigWithoutNode::authorizedKey);
+    return edits;
+  }
+
+  /** Whether something of the node is left. */
+  public boolean hasLeft(NodeName node) throws IOException {
+    return tree.exists(directory(node));
+  }
+
+  /** Another host takes the node's name, guests and rules: only what proves who it is goes. */
+  public void forgetIdentity(NodeName node) throws IOException {
+    tree.remove(directory(node) + "/pve-ssl.pem");
+    tree.remove(directory(node) + "/pve-ssl.key");
+    forgetFencing(node);
+    for (String keys : List.of("priv/known_hosts", "priv/authorized_keys")) {
+      edit(keys, node, new ArrayList<>());
+    }
+  }
+
+  /**
+   * Removes everything but guests, which another node may still need.
+   *
+   * @return what is left to be decided, a sentence each
+   */
+  public List<String> clean(NodeName node) throws IOException {
+    List<String> notes = new ArrayList<>();
+    for (String file : EDITS.keySet()) {
+      edit(file, node, notes);
+    }
+    forgetFencing(node);
+    List<String> guests = guests(node);
+    if (guests.isEmpty()) {
+      removeAll(directory(node));
+      removeLock("priv/lock/ha_agent_" + node + "_lock");
+    } else {
+      tree.remove(directory(node) + "/pve-ssl.pem");
+      tree.remove(directory(node) + "/pve-ssl.key");
+      notes.add(
+          "its guests are still there ("
+              + String.join(", ", guests)
+              + "): move their files from /etc/pve/"
+              + directory(node)
+              + " to another node's directory, then type the same command again");
+    }
+    notes.addAll(mentions(node));
+    return notes;
+  }
+
+  private void forgetFencing(NodeName node) throws IOException {
+    tree.remove(LedgerFile.path(node));
+    HaFiles files = new HaFiles(tree);
+    new FenceCheckFiles(files).forget(node);
+    new OperatorOff(files).clear(node);
+  }
+
+  private void edit(String file, NodeName node, List<String> notes) throws IOException {
+    if (!tree.exists(file)) {
+      return;
+    }
+    try {
+      lock.hold(
+          file,
+          () -> {
+            String before = tree.read(file).orElse("");
+            ConfigWithoutNode after = requireNonNull(EDITS.get(file)).of(before, node);
+            if (!after.text().equals(before)) {
+              tree.write(file, after.text());
+            }
+            after.notes().forEach(note -> notes.add(file + ": " + note));
+            return null;
+          });
+    } catch (IOException | RuntimeException failed) {
+      throw failed;
+    } catch (Exception failed) {
+      throw new IOException(failed);
+    }
+  }
+
+  private List<String> guests(NodeName node) throws IOException {
+    List<String> guests = new ArrayList<>();
+    for (String kind : GUESTS) {
+      for (String file : tree.list(directory(node) + "/" + kind)) {
+        if (file.endsWith(".conf")) {
+          guests.add(file.substring(0, file.length() - ".conf".length()));
+        }
+      }
+    }
+    return guests;
+  }
+
+  private void removeAll(String path) throws IOException {
+    for (String name : tree.list(path)) {
+      removeAll(path + "/" + name);
+    }
+    tree.remove(path);
+  }
+
+  /** Nothing needs the node's lock when it has no guests. */
+  private void removeLock(String path) throws IOException {
+    if (tree.exists(path)) {
+      try {
+        tree.touch(path, Instant.EPOCH);
+      } catch (IOException expected) {
+        // The file system always refuses; asking is what makes it drop a lock that has run out.
+      }
+      tree.remove(path);
+    }
+  }
+
+  /** Files of other programs that name the node. */
+  private List<String> mentions(NodeName node) throws IOException {
+    Pattern name =
+        Pattern.compile("(?<![A-Za-z0-9.-])" + Pattern.quote(node.value()) + "(?![A-Za-z0-9.-])");
+    List<String> notes = new ArrayList<>();
+    List<String> files =
+        Stream.concat(tree.list("").stream(), tree.list("sdn").stream().map(file -> "sdn/" + file))
+            .filter(file -> file.endsWith(".cfg") && !EDITS.containsKey(file))
+            .toList();
+    for (String file : files) {
+      try {
+        if (name.matcher(tree.read(file).orElse("")).find()) {
+          notes.add("/etc/pve/" + file + " names it: look whether that is still right");
+        }
+      } catch (InvalidInput unreadable) {
+        notes.add("/etc/pve/" + file + " cannot be read: " + unreadable.getMessage());
+      }
+    }
+    return notes;
+  }
+
+  private static String directory(NodeName node) {
+    return "nodes/" + node;
+  }
+}

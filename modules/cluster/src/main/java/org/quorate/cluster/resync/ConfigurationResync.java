@@ -1,0 +1,163 @@
+package org.quorate.cluster.resync;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.CorosyncText;
+import org.quorate.corosync.renewal.NodeReport;
+import org.quorate.corosync.renewal.Renewal;
+import org.quorate.corosync.renewal.Verdict;
+import org.quorate.corosync.status.IsolationReason;
+import org.quorate.host.system.Services;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings a node back that was off while the cluster changed its corosync.conf: Corosync lets nobody
+ * in who has an older one. While this node has no quorum it asks the others, and does what {@link
+ * Renewal} says.
+ */
+public final class ConfigurationResync {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigurationResync.class);
+
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+
+  /** Longer than a Corosync that can join takes for it, and than most of its short losses. */
+  static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /** Others who were off may come back at any time. */
+  static final Duration ASK_EVERY = Duration.ofSeconds(20);
+
+  /** Somebody may have added a node again that was removed. */
+  static final Duration ASK_WHEN_REMOVED = Duration.ofMinutes(5);
+
+  private final ClusterFiles files;
+  private final Services services;
+  private final ClusterState state;
+  private final MemberPoll others;
+  private final IsolationReason outside;
+
+  /** When the next question is due, on the monotonic clock; reset while there is quorum. */
+  private long nextQuestionMs = Long.MIN_VALUE;
+
+  /**
+   * @param line to the other nodes' APIs
+   * @param run where {@code pvecm status} finds what keeps this node outside
+   */
+  public ConfigurationResync(
+      ClusterFiles files, Services services, ClusterState state, AddressedQuery line, Path run) {
+    this.files = files;
+    this.services = services;
+    this.state = state;
+    this.others = new MemberPoll(line);
+    this.outside = new IsolationReason(run);
+  }
+
+  /** Looks once; asks and acts when it is time to. */
+  void look(long nowMs) throws InterruptedException {
+    ClusterInfo info;
+    try {
+      info = state.now();
+    } catch (IOException away) {
+      return; // quorate-clusterfs is starting, or says itself why it does not
+    }
+    try {
+      if (!info.clustered() || info.quorate()) {
+        nextQuestionMs = Long.MIN_VALUE;
+        outside.over();
+      } else if (nextQuestionMs == Long.MIN_VALUE) {
+        nextQuestionMs = nowMs + PATIENCE.toMillis();
+      } else if (nowMs >= nextQuestionMs) {
+        nextQuestionMs = nowMs + ASK_EVERY.toMillis();
+        nextQuestionMs = nowMs + ask(info).toMillis();
+      }
+    } catch (IOException | InvalidInput failed) {
+      LOG.warn("this node's corosync.conf is not brought up to date: {}", failed.getMessage());
+    }
+  }
+
+  /** Returns how long to wait before the next question. */
+  private Duration ask(ClusterInfo info) throws IOException, InterruptedException {
+    CorosyncConf own = CorosyncConf.parse(files.local().orElse(new byte[0]));
+    List<NodeReport> reports = others.ask(own, info);
+    String versions = "corosync.conf of this node is version " + version(own.configVersion());
+    switch (Renewal.judge(own, info.node(), info.nodeid(), reports)) {
+      case Verdict.Current() -> outside.over();
+      case Verdict.Take(CorosyncConf newer, NodeName from) -> take(own, newer, from);
+      case Verdict.Undecided(long newest, String why) ->
+          say(
+              versions
+                  + ", another node's is "
+                  + version(newest)
+                  + " and is not taken over: "
+                  + why
+                  + ". The others are asked again and again; to decide it yourself, copy"
+                  + " /etc/corosync/corosync.conf of the right node here and run 'systemctl restart"
+                  + " corosync'");
+      case Verdict.Removed(long version, NodeName from) -> {
+        String sentence =
+            "this node was removed from the cluster '"
+                + own.clusterName()
+                + "': "
+                + versions
+                + ", that of "
+                + from
+                + " is "
+                + version(version)
+                + " and does not have it. It stays outside, and its Corosync is stopped: switch the"
+                + " host off for good, or let it join anew with 'pvecm add "
+                + from
+                + "'";
+        if (outside.becauseRemoved(sentence)) {
+          LOG.warn("{}", sentence);
+        }
+        services.stop(Services.COROSYNC);
+        return ASK_WHEN_REMOVED;
+      }
+    }
+    return ASK_EVERY;
+  }
+
+  private void take(CorosyncConf own, CorosyncConf newer, NodeName from)
+      throws IOException, InterruptedException {
+    if (state.now().quorate()) {
+      return; // it came back by itself while the others were asked
+    }
+    Path kept = files.replaceLocal(own.configVersion(), CorosyncText.of(newer.bytes()));
+    LOG.warn(
+        "this node was off while the cluster changed its corosync.conf: took over version {} from"
+            + " {}, the old one is {}; starting Corosync with it",
+        version(newer.configVersion()),
+        from,
+        kept);
+    outside.over();
+    services.restart(Services.COROSYNC);
+  }
+
+  private void say(String sentence) throws IOException {
+    if (outside.because(sentence)) {
+      LOG.warn("{}", sentence);
+    }
+  }
+
+  private static String version(long version) {
+    return Long.toUnsignedString(version);
+  }
+
+  public void schedule(Scheduler scheduler) {
+    var unused =
+        scheduler.after(
+            "corosync-conf-resync",
+            LOOK_EVERY,
+            LOOK_EVERY,
+            () -> look(System.nanoTime() / 1_000_000));
+  }
+}

@@ -1,0 +1,91 @@
+package org.quorate.cluster.resync;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.renewal.NodeReport;
+import org.quorate.model.NodeName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the other nodes for their corosync.conf, all at once: those of this node's own one, then
+ * those that only a newer one names. Each is tried at every address that is known of it.
+ */
+final class MemberPoll {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberPoll.class);
+
+  private final AddressedQuery line;
+
+  MemberPoll(AddressedQuery line) {
+    this.line = line;
+  }
+
+  /** What those said who answered. */
+  List<NodeReport> ask(CorosyncConf own, ClusterInfo info) throws InterruptedException {
+    Set<NodeName> asked = new HashSet<>(Set.of(info.node()));
+    List<NodeReport> reports = new ArrayList<>(askNew(own.nodes(), asked, info));
+    List<ConfNode> added =
+        reports.stream().flatMap(report -> report.conf().nodes().stream()).toList();
+    reports.addAll(askNew(added, asked, info));
+    return reports;
+  }
+
+  private List<NodeReport> askNew(List<ConfNode> nodes, Set<NodeName> asked, ClusterInfo info)
+      throws InterruptedException {
+    Map<NodeName, Set<String>> hosts = new TreeMap<>();
+    for (ConfNode node : nodes) {
+      if (!asked.contains(node.name())) {
+        hosts.computeIfAbsent(node.name(), name -> new LinkedHashSet<>()).addAll(hosts(node, info));
+      }
+    }
+    asked.addAll(hosts.keySet());
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<Optional<NodeReport>>> answers =
+          threads.invokeAll(
+              hosts.entrySet().stream()
+                  .map(
+                      node ->
+                          (Callable<Optional<NodeReport>>)
+                              () -> first(node.getKey(), node.getValue()))
+                  .toList());
+      return answers.stream().flatMap(answer -> answer.resultNow().stream()).toList();
+    }
+  }
+
+  private static Set<String> hosts(ConfNode node, ClusterInfo info) {
+    Set<String> hosts = new LinkedHashSet<>();
+    info.node(node.name()).map(ClusterNode::ip).filter(ip -> !ip.isEmpty()).ifPresent(hosts::add);
+    node.links().values().forEach(address -> hosts.add(address.value()));
+    hosts.add(node.name().value());
+    return hosts;
+  }
+
+  private Optional<NodeReport> first(NodeName node, Set<String> hosts) {
+    for (String host : hosts) {
+      try {
+        Object answer = line.ask(host, node);
+        if (answer != null) {
+          return MemberConfiguration.read(node, answer);
+        }
+      } catch (IOException | IllegalArgumentException away) {
+        LOG.debug("{} at {}: {}", node, host, away.getMessage());
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,57 @@
+package org.quorate.cluster;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.host.system.Services;
+import org.quorate.model.Progress;
+
+/** A host's units and a task's log, remembered. Its power can be cut at any of them. */
+public final class FakeHost implements Services, Progress {
+  /** Nothing catches it, as nothing runs without power. */
+  public static final class PowerCut extends Error {
+    private static final long serialVersionUID = 1;
+  }
+
+  public final List<String> services = new ArrayList<>();
+  public final List<String> log = new ArrayList<>();
+  public boolean corosyncStarts = true;
+
+  /** How many more things happen before the power fails; negative for never. */
+  public int untilPowerCut = -1;
+
+  private void happen(List<String> where, String what) {
+    if (untilPowerCut-- == 0) {
+      throw new PowerCut();
+    }
+    where.add(what);
+  }
+
+  @Override
+  public void start(String unit) throws IOException {
+    happen(services, "start " + unit);
+  }
+
+  @Override
+  public void stop(String unit) {
+    happen(services, "stop " + unit);
+  }
+
+  @Override
+  public void restart(String unit) throws IOException {
+    happen(services, "restart " + unit);
+    if (unit.equals(COROSYNC) && !corosyncStarts) {
+      throw new IOException("corosync does not start");
+    }
+  }
+
+  @Override
+  public void line(String text) {
+    happen(log, text);
+  }
+
+  @Override
+  public void warn(String text) {
+    happen(log, "WARN " + text);
+  }
+}

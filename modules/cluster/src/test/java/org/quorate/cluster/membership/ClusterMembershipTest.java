@@ -1,0 +1,404 @@
+package org.quorate.cluster.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.cluster.FakeHost;
+import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.cluster.config.ClusterState;
+import org.quorate.cluster.link.HostNetwork;
+import org.quorate.cluster.link.LinkOptions;
+import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.cluster.removal.NodeCleanup;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.LinkAddress;
+import org.quorate.corosync.conf.NewCluster;
+import org.quorate.corosync.status.IsolationReason;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import org.quorate.model.tree.Tree;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Recovery;
+
+/** Making a cluster and letting nodes in, with the services and the file system's word faked. */
+class ClusterMembershipTest {
+  private static final NodeName NODE1 = new NodeName("node1");
+  private static final NodeName NODE2 = new NodeName("node2");
+
+  @TempDir Path root;
+  private final FakeHost host = new FakeHost();
+  private ClusterFiles files;
+  private boolean quorate = true;
+  private final List<ClusterNode> members =
+      new ArrayList<>(List.of(new ClusterNode(NODE1, 1, true, true, "127.0.0.1")));
+
+  /** How often changes are still refused; negative when they were taken. */
+  private int refusals;
+
+  @BeforeEach
+  void directories() throws IOException {
+    files =
+        new ClusterFiles(
+            Files.createDirectory(root.resolve("pve")),
+            root.resolve("corosync"),
+            Files.createDirectory(root.resolve("db")));
+  }
+
+  private ClusterState state() {
+    return new ClusterState(
+        () ->
+            new ClusterInfo(
+                NODE1,
+                1,
+                Files.exists(files.localConf()),
+                quorate,
+                true,
+                false,
+                "demo",
+                1,
+                3,
+                List.copyOf(members)),
+        () -> refusals-- <= 0);
+  }
+
+  private static SortedMap<Integer, LinkAddress> links(String... addresses) {
+    SortedMap<Integer, LinkAddress> links = new TreeMap<>();
+    for (int i = 0; i < addresses.length; i++) {
+      links.put(i, new LinkAddress(addresses[i]));
+    }
+    return links;
+  }
+
+  private void createDemo() throws Exception {
+    CorosyncConf conf =
+        CorosyncConf.create(NewCluster.of("demo", NODE1, links("10.0.1.1", "10.0.2.1")));
+    creation().run(conf, host);
+  }
+
+  private ClusterCreation creation() {
+    return new ClusterCreation(
+        files, host, state(), () -> host.line("certificate"), new FormationState(files.database()));
+  }
+
+  private static Admission.Applicant applicant(NodeName name, String... addresses) {
+    return new Admission.Applicant(
+        name, links(addresses), Optional.empty(), 1, false, Optional.empty());
+  }
+
+  private NodeCleanup departure() {
+    return new NodeCleanup(
+        new Tree(files.etcPve(), Tree.LIMIT),
+        (file, edit) -> {
+          host.line("editing " + file);
+          var unused = edit.call();
+        });
+  }
+
+  private Admission admission() {
+    return new Admission(files, state(), new ClusterKeys(files.etcPve()), departure());
+  }
+
+  @Test
+  void aNewClusterHasItsConfigurationInBothPlacesAndASecretKey() throws Exception {
+    createDemo();
+    assertThat(files.sharedConf()).hasSameBinaryContentAs(files.localConf());
+    assertThat(Files.size(files.authKey())).isEqualTo(256);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(files.authKey())))
+        .isEqualTo("r--------");
+    assertThat(host.services).containsExactly("restart corosync", "restart quorate-clusterfs");
+  }
+
+  /** The groups hear of a new membership before everyone has counted its votes. */
+  @Test
+  void aNewClusterIsReadyWhenItTakesChanges() throws Exception {
+    refusals = 3;
+    createDemo();
+    assertThat(refusals).isNegative();
+    assertThat(host.log).endsWith("certificate", "Cluster demo is quorate");
+  }
+
+  @Test
+  void aClusterThatCannotStartIsUndone() {
+    host.corosyncStarts = false;
+    assertThatThrownBy(this::createDemo).hasMessage("corosync does not start");
+    assertThat(files.sharedConf()).doesNotExist();
+    assertThat(files.localConf()).doesNotExist();
+    assertThat(files.authKey()).doesNotExist();
+    assertThat(host.log).anyMatch(line -> line.startsWith("undone"));
+  }
+
+  @Test
+  void aFullDiskIsNamedBeforeAnythingChanges() {
+    FormationState unfinished = new FormationState(files.database(), 1L << 60);
+    CorosyncConf conf = CorosyncConf.create(NewCluster.of("demo", NODE1, links("10.0.1.1")));
+    assertThatThrownBy(
+            () -> new ClusterCreation(files, host, state(), () -> {}, unfinished).run(conf, host))
+        .hasMessageStartingWith("nothing was changed: the disk of " + files.database());
+    assertThat(files.localConf()).doesNotExist();
+    assertThat(host.services).isEmpty();
+  }
+
+  /** At each step once: the daemon that starts again ends it, or the node stands alone. */
+  @Test
+  void afterAPowerCutAClusterIsMadeOrNotBegun() throws Exception {
+    int cuts = 0;
+    while (isMadeAfterAPowerCutAt(cuts)) {
+      cuts++;
+    }
+    assertThat(cuts).isGreaterThan(5);
+  }
+
+  /** Returns whether the command came so far. */
+  private boolean isMadeAfterAPowerCutAt(int step) throws Exception {
+    files.removeLocal();
+    Files.deleteIfExists(files.sharedConf());
+    host.untilPowerCut = step;
+    boolean cut = false;
+    try {
+      createDemo();
+    } catch (FakeHost.PowerCut now) {
+      cut = true;
+      host.untilPowerCut = -1;
+      FormationState unfinished = new FormationState(files.database());
+      LocalMembership none = new LocalMembership(files, host, state(), NODE1, () -> {}, unfinished);
+      assertThat(
+              new FormationRecovery(files, host, unfinished, creation(), none)
+                  .recover(Progress.SILENT))
+          .isEqualTo(Recovery.Outcome.DONE);
+      assertThat(Files.exists(files.sharedConf())).isEqualTo(Files.exists(files.localConf()));
+      if (!Files.exists(files.localConf())) {
+        createDemo();
+      }
+    }
+    assertThat(files.sharedConf()).hasSameBinaryContentAs(files.localConf());
+    assertThat(new FormationState(files.database()).work()).isEmpty();
+    return cut;
+  }
+
+  @Test
+  void whatCannotBeEndedYetIsTriedAgain() throws Exception {
+    createDemo();
+    FormationState unfinished = new FormationState(files.database());
+    String backup = files.backupFor(Instant.EPOCH).toString();
+    unfinished.begin(
+        new FormationState.Work(FormationState.Kind.JOIN, "node2", Secret.of("secret"), 1, backup));
+    boolean[] ready = {false};
+    CertificateIssuer certificate =
+        () -> {
+          if (!ready[0]) {
+            throw new IllegalStateException("the key is not that of the certificate yet");
+          }
+        };
+    LocalMembership membership =
+        new LocalMembership(files, host, state(), NODE1, certificate, unfinished);
+    FakeHost task = new FakeHost();
+    FormationRecovery resumption =
+        new FormationRecovery(files, host, unfinished, creation(), membership);
+    assertThatThrownBy(() -> resumption.recover(task)).isInstanceOf(IllegalStateException.class);
+    assertThat(unfinished.work()).isPresent();
+    ready[0] = true;
+    assertThat(resumption.recover(task)).isEqualTo(Recovery.Outcome.DONE);
+    assertThat(unfinished.work()).isEmpty();
+    assertThat(task.log).isNotEmpty();
+  }
+
+  @Test
+  void aCreationThatAReleasedVersionLeftIsCompleted() throws Exception {
+    files.writeLocal(
+        CorosyncConf.create(NewCluster.of("demo", NODE1, links("10.0.1.1"))).bytes(),
+        ClusterFiles.newAuthKey());
+    recover("secret=\nbackup=\nkind=CREATE\nvotes=1\ntarget=demo\n");
+    assertThat(files.sharedConf()).hasSameBinaryContentAs(files.localConf());
+    assertThat(files.database().resolve("quorate-unfinished")).doesNotExist();
+  }
+
+  @Test
+  void aJoinThatAReleasedVersionLeftIsRolledBack() throws Exception {
+    Path database = Files.writeString(files.database().resolve("config.db"), "mine");
+    Path backup = files.backupFor(Instant.EPOCH);
+    files.putDatabaseAway(backup);
+    recover(
+        "secret=%s\nbackup=%s\nkind=JOIN\nvotes=1\ntarget=10.0.1.2\n"
+            .formatted("0f".repeat(32), backup));
+    assertThat(database).hasContent("mine");
+  }
+
+  private void recover(String marker) throws Exception {
+    Files.writeString(files.database().resolve("quorate-unfinished"), marker);
+    Journal journal = Journal.in(root);
+    new ClusterFormation(
+            files,
+            host,
+            state(),
+            NODE1,
+            () -> {},
+            HostNetwork.OF_THIS_HOST,
+            0,
+            new IsolationReason(root),
+            journal)
+        .registerRecovery();
+    assertThat(journal.pending()).hasSize(1);
+    journal.recoverNow(ClusterFormation.KIND);
+    assertThat(journal.pending()).isEmpty();
+  }
+
+  @Test
+  void aNodeIsLetInUnderTheNextIdAndGetsTheKey() throws Exception {
+    createDemo();
+    Map<String, Object> answer = admission().admit(applicant(NODE2, "10.0.1.2", "10.0.2.2"));
+    CorosyncConf conf = CorosyncConf.parse((String) answer.get("corosync_conf"));
+    assertThat(conf.node(NODE2).orElseThrow().nodeId()).isEqualTo(2);
+    assertThat(conf.configVersion()).isEqualTo(2);
+    assertThat(files.sharedConf()).hasContent(conf.text());
+    assertThat((String) answer.get("corosync_authkey")).hasSizeGreaterThan(256);
+    assertThat(files.etcPve().resolve("priv/lock/file-corosync_conf")).doesNotExist();
+  }
+
+  @Test
+  void aNameThatExistsIsRefusedAndNothingChanges() throws Exception {
+    createDemo();
+    byte[] before = Files.readAllBytes(files.sharedConf());
+    assertThatThrownBy(() -> admission().admit(applicant(NODE1, "10.0.1.9")))
+        .isInstanceOf(InvalidInput.class);
+    assertThat(Files.readAllBytes(files.sharedConf())).isEqualTo(before);
+  }
+
+  @Test
+  void withoutQuorumNobodyIsLetIn() throws Exception {
+    createDemo();
+    quorate = false;
+    assertThatThrownBy(() -> admission().admit(applicant(NODE2, "10.0.1.2")))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining("not quorate");
+  }
+
+  @Test
+  void aRunningNodeIsNotRemoved() throws Exception {
+    createDemo();
+    assertThatThrownBy(() -> admission().remove(NODE1)).hasMessageContaining("still runs");
+  }
+
+  /** At each step once: the same command removes the rest. */
+  @Test
+  void afterAPowerCutTheSameCommandRemovesTheRestOfANode() throws Exception {
+    createDemo();
+    int cuts = 0;
+    while (isRemovedAfterAPowerCutAt(cuts)) {
+      cuts++;
+    }
+    assertThat(cuts).isEqualTo(2);
+    assertThatThrownBy(() -> admission().remove(NODE2))
+        .hasMessageContaining("Node node2 is not in the cluster");
+  }
+
+  private boolean isRemovedAfterAPowerCutAt(int step) throws Exception {
+    var unused = admission().admit(applicant(NODE2, "10.0.1.2", "10.0.2.2"));
+    Files.createDirectories(files.etcPve().resolve("nodes/node2"));
+    Files.createDirectories(files.etcPve().resolve("priv"));
+    Files.writeString(files.etcPve().resolve("storage.cfg"), "dir: a\n\tnodes node1,node2\n");
+    Files.writeString(files.etcPve().resolve("priv/known_hosts"), "node2 ssh-rsa AAA\n");
+    host.untilPowerCut = step;
+    boolean cut = false;
+    try {
+      assertThat(admission().remove(NODE2)).isEmpty();
+    } catch (FakeHost.PowerCut now) {
+      cut = true;
+      host.untilPowerCut = -1;
+      assertThat(admission().remove(NODE2)).isEmpty();
+    }
+    assertThat(files.etcPve().resolve("nodes/node2")).doesNotExist();
+    assertThat(files.etcPve().resolve("storage.cfg")).content().doesNotContain("node2");
+    assertThat(files.etcPve().resolve("priv/known_hosts")).isEmptyFile();
+    return cut;
+  }
+
+  @Test
+  void anotherHostTakesTheNameOfADeadNodeAndItsGuestsButNotItsId() throws Exception {
+    createDemo();
+    var first = admission().admit(applicant(NODE2, "10.0.1.2", "10.0.2.2"));
+    Path node2 = Files.createDirectories(files.etcPve().resolve("nodes/node2/qemu-server"));
+    Files.writeString(node2.resolve("100.conf"), "memory: 96\n");
+    Files.writeString(node2.resolveSibling("pve-ssl.pem"), "the old host's");
+    var again =
+        admission()
+            .admit(
+                new Admission.Applicant(
+                    NODE2,
+                    links("10.0.1.2", "10.0.2.2"),
+                    Optional.empty(),
+                    1,
+                    true,
+                    Optional.of(Secret.of("0f".repeat(32)))));
+    assertThat(again).isNotEqualTo(first);
+    assertThat(CorosyncConf.parse(Files.readAllBytes(files.sharedConf())).node(NODE2).orElseThrow())
+        .returns(3, ConfNode::nodeId)
+        .returns(0, ConfNode::votes);
+    assertThat(node2.resolve("100.conf")).exists();
+    assertThat(node2.resolveSibling("pve-ssl.pem")).doesNotExist();
+  }
+
+  /** The witness breaks ties; a node that has no vote yet makes none. */
+  @Test
+  void theWitnessRestsWhileTheNumberOfNodesIsOdd() throws Exception {
+    createDemo();
+    NodeName node3 = new NodeName("node3");
+    var second = admission().admit(applicant(NODE2, "10.0.1.2", "10.0.2.2"));
+    Path keys = Files.createDirectories(files.etcPve().resolve("priv/qdevice"));
+    Files.writeString(keys.resolve("qnetd-cacert.crt"), "authority");
+    Files.writeString(keys.resolve("qdevice-net-node.p12"), "keys");
+    members.add(new ClusterNode(NODE2, 2, true, true, "127.0.0.2"));
+    files.writeShared(shared().withWitness("10.0.9.9"));
+
+    assertThat(admission().admit(applicant(node3, "10.0.1.3", "10.0.2.3")).get("warnings"))
+        .asString()
+        .contains("10.0.9.9 rests");
+    assertThat(shared().witness()).isEmpty();
+    assertThat(admission().remove(node3)).containsExactly("the witness 10.0.9.9 votes again");
+    assertThat(shared().witness()).contains("10.0.9.9");
+    assertThat(shared().deviceVotes()).isEqualTo(1);
+    assertThat(second).isNotEmpty();
+  }
+
+  private CorosyncConf shared() throws IOException {
+    return CorosyncConf.parse(Files.readAllBytes(files.sharedConf()));
+  }
+
+  @Test
+  void anAddressOfAnotherHostIsNamed() {
+    assertThatThrownBy(() -> LinkOptions.requireLocal(links("127.0.0.1", "192.0.2.77")))
+        .hasMessageContaining("--link1 192.0.2.77 is no address of this host");
+  }
+
+  @Test
+  void theDatabaseOfAJoinComesBackWhenItFails() throws IOException {
+    Files.writeString(root.resolve("db/config.db"), "mine");
+    Path backup = files.backupFor(Instant.EPOCH);
+    files.putDatabaseAway(backup);
+    assertThat(root.resolve("db/config.db")).doesNotExist();
+    Files.writeString(root.resolve("db/config.db"), "half");
+    Files.writeString(root.resolve("db/config.db-wal"), "half");
+    files.bringDatabaseBack(backup);
+    assertThat(root.resolve("db/config.db")).hasContent("mine");
+    assertThat(root.resolve("db/config.db-wal")).doesNotExist();
+  }
+}

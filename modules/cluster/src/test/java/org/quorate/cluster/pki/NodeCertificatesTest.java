@@ -1,0 +1,107 @@
+package org.quorate.cluster.pki;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+
+/** An administrator looks at a node's certificates and brings one of his own. */
+class NodeCertificatesTest {
+  private static final NodeName NODE = new NodeName("node1");
+
+  @TempDir private static Path directory;
+  private static ClusterKeys keys;
+  private static NodeCertificates certificates;
+
+  /** Another authority's, as a company has one. */
+  private static String bought;
+
+  private static String itsKey;
+
+  @BeforeAll
+  static void aNodeAndACertificate() throws IOException {
+    keys = new ClusterKeys(directory.resolve("pve"));
+    keys.ensure(NODE, List.of("192.0.2.1"), Instant.now());
+    certificates = new NodeCertificates(keys, NODE);
+    ClusterKeys company = new ClusterKeys(directory.resolve("company"));
+    company.ensure(new NodeName("www"), List.of("192.0.2.1"), Instant.now());
+    bought =
+        Files.readString(company.certificate(new NodeName("www")))
+            + Files.readString(company.authorityCertificate());
+    itsKey = Files.readString(company.key(new NodeName("www")));
+  }
+
+  @AfterEach
+  void asItWas() throws IOException {
+    certificates.removeOwn();
+  }
+
+  private static String why(Refused refusal) {
+    return refusal.parameters().toString();
+  }
+
+  @Test
+  void theClusterHasTwo() throws IOException {
+    List<Map<String, Object>> all = certificates.all();
+    assertThat(all)
+        .extracting(row -> row.get("filename"))
+        .containsExactly("pve-root-ca.pem", "pve-ssl.pem");
+    Map<String, Object> node = all.getLast();
+    assertThat(node)
+        .containsEntry("public-key-type", "rsaEncryption")
+        .containsEntry("public-key-bits", 2048)
+        .containsEntry("issuer", all.getFirst().get("subject"))
+        .containsEntry("fingerprint", Fingerprint.of(keys.readCertificate(NODE)).value());
+    assertThat(String.valueOf(node.get("subject"))).startsWith("/").contains("/CN=node1");
+    assertThat(node.get("san"))
+        .asInstanceOf(InstanceOfAssertFactories.LIST)
+        .contains("node1", "192.0.2.1");
+  }
+
+  @Test
+  void oneOfYourOwnIsTakenReplacedAndRemoved() throws IOException {
+    Map<String, Object> row =
+        certificates.take(bought.replace("\n", "\r\n"), Optional.of(itsKey), false);
+    assertThat(row).containsEntry("filename", "pveproxy-ssl.pem");
+    assertThat(String.valueOf(row.get("subject"))).contains("/CN=www");
+    assertThat(keys.ownCertificate(NODE))
+        .hasValueSatisfying(own -> assertThat(own.chain()).hasSize(2));
+    assertThat(certificates.all()).hasSize(3).last().isEqualTo(row);
+
+    assertThatThrownBy(() -> certificates.take(bought, Optional.empty(), false))
+        .isInstanceOfSatisfying(Refused.class, no -> assertThat(why(no)).contains("force"));
+    assertThat(certificates.take(bought, Optional.empty(), true)).isEqualTo(row);
+
+    certificates.removeOwn();
+    assertThat(certificates.all()).hasSize(2);
+    assertThat(keys.readShownCertificate(NODE)).isEqualTo(keys.readCertificate(NODE));
+  }
+
+  @Test
+  void whatDoesNotFitChangesNothing() throws IOException {
+    String otherKey = Files.readString(keys.key(NODE));
+    assertThatThrownBy(() -> certificates.take(bought, Optional.of(otherKey), false))
+        .isInstanceOfSatisfying(
+            Refused.class, no -> assertThat(why(no)).contains("key=").contains("another one's"));
+    assertThatThrownBy(() -> certificates.take(bought, Optional.empty(), false))
+        .isInstanceOfSatisfying(
+            Refused.class, no -> assertThat(why(no)).contains("no key for it yet"));
+    assertThatThrownBy(() -> certificates.take("nothing", Optional.of(itsKey), false))
+        .isInstanceOfSatisfying(
+            Refused.class, no -> assertThat(why(no)).contains("holds no certificate"));
+    assertThat(certificates.all()).hasSize(2);
+  }
+}
