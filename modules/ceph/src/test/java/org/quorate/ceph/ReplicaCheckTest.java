@@ -80,7 +80,7 @@ class ReplicaCheckTest {
       assertThatThrownBy(() -> Subnet.parse(wrong))
           .as(wrong)
           .isInstanceOf(InvalidInput.class)
-          .hasMessageContaining("use 10.0.3.0/24");
+          .hasMessageContaining("for example 10.0.3.0/24");
     }
   }
 

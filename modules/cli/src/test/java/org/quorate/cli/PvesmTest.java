@@ -122,7 +122,7 @@ class PvesmTest {
     Files.write(Path.of(export), java.util.Arrays.copyOf(Files.readAllBytes(Path.of(export)), 99));
     assertThat(to.run("pvesm", "import", "local:101/vm-101-disk-0.raw", "raw+size", export))
         .isEqualTo(255);
-    assertThat(to.complained()).contains("received only 91 of 2098688 bytes");
+    assertThat(to.complained()).contains("the input ended after 91 of 2098688 bytes");
     assertThat(to.called).last().asString().startsWith("DELETE");
   }
 

@@ -174,7 +174,7 @@ class QmTest {
   void waitingEndsWithTheGuestOrTheTime() {
     Terminal running = new Terminal(TABLE, (verb, path, parameters) -> Map.of("status", "running"));
     assertThat(running.run("qm", "wait", "100", "--timeout", "1")).isEqualTo(255);
-    assertThat(running.complained()).contains("VM 100 still runs");
+    assertThat(running.complained()).contains("VM 100 is still running");
     Terminal stopped = new Terminal(TABLE, (verb, path, parameters) -> Map.of("status", "stopped"));
     assertThat(stopped.run("qm", "wait", "100")).isZero();
   }

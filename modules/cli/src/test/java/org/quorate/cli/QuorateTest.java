@@ -99,7 +99,7 @@ class QuorateTest {
         .containsExactly(
             "VMID NAME node1 node2 node3",
             "100 web here yes no",
-            "100 not on node3: bridge 'vmbr1' does not exist");
+            "100 cannot migrate to node3: bridge 'vmbr1' does not exist");
     assertThat(terminal.run("quorate", "migratable", "999")).isNotZero();
   }
 
@@ -144,7 +144,8 @@ class QuorateTest {
                     "silent",
                     List.of("node3")));
     assertThat(terminal.run("quorate", "cpu-baseline")).isZero();
-    assertThat(terminal.shown()).isEqualTo("x86-64-v2-AES\nnode2 lacks for x86-64-v3: avx2 fma\n");
+    assertThat(terminal.shown())
+        .isEqualTo("x86-64-v2-AES\nnode2 lacks these CPU flags for x86-64-v3: avx2 fma\n");
     assertThat(terminal.complained()).contains("node3");
   }
 

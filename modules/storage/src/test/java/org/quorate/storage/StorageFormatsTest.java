@@ -92,8 +92,8 @@ class StorageFormatsTest {
     assertThat(config.notices()).extracting(FileNotice::line).containsExactly(3, 1, 5, 9);
     assertThat(config.absence(new StorageId("gap")))
         .isEqualTo(
-            "storage 'gap' was skipped: storage.cfg line 1: storage 'gap' has no 'path', which type"
-                + " 'dir' needs");
+            "storage 'gap' was skipped: storage.cfg line 1: storage 'gap' has no 'path', which"
+                + " type 'dir' requires");
     assertThat(config.absence(new StorageId("names")))
         .startsWith("storage 'names' was skipped: storage.cfg line 5: 'node1.example.org' is not");
     assertThat(config.absence(new StorageId("other")))

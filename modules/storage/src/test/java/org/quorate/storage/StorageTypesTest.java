@@ -109,7 +109,7 @@ class StorageTypesTest {
     assertThat(called).contains("zfs create -s -b 16k -V 1048576 rpool/data/vm-100-disk-1");
     assertThatThrownBy(() -> storage.allocate(VM, DiskFormat.QCOW2, DiskSize.parse("1G")))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("leave format=qcow2 out");
+        .hasMessageContaining("omit format=qcow2");
     assertThatThrownBy(() -> storage.path(VolumeId.parse("zz:100/vm-100-disk-0.raw")))
         .isInstanceOf(InvalidInput.class);
   }
@@ -144,7 +144,7 @@ class StorageTypesTest {
   void whatATypeNeedsIsNamed() {
     assertThatThrownBy(() -> BlockStorage.of(definition("lvm: ll\n"), argv -> "", ALONE))
         .isInstanceOf(InvalidInput.class)
-        .hasMessage("storage 'll' has no 'vgname', which type 'lvm' needs");
+        .hasMessage("storage 'll' has no 'vgname', which type 'lvm' requires");
   }
 
   @Test

@@ -50,7 +50,7 @@ class HaCommandsLabTest {
         .contains("vm:100 on node1, state started", "node3 is not allowed by rule 'ha-group-dbs'")
         .contains("added to HA on node1");
     assertThat(LAB.run(NODE3, "ha-manager", "forecast", "--lose", "node1"))
-        .contains("If node1 fails now: 2 HA guests run again", "vm:100 (g100) on node2")
+        .contains("If node1 fails now: 2 HA guests fail over", "vm:100 (g100) on node2")
         .contains("vm:101 (g101) on node3");
 
     for (String id : List.of("100", "101")) {

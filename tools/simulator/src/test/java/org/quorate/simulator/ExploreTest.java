@@ -51,7 +51,7 @@ class ExploreTest {
   void eachNodeIsLostInTurn() {
     assertThat(explore("pve")).isZero();
     assertThat(out.toString())
-        .contains("If node1 fails now: 1 HA guest runs again", "If node2", "If node3")
+        .contains("If node1 fails now: 1 HA guest fails over", "If node2", "If node3")
         .contains("vm:102 (web2) on node1");
   }
 

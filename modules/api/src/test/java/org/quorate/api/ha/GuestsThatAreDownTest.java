@@ -200,11 +200,11 @@ class GuestsThatAreDownTest extends HaStory {
   @Test
   void theForecastCountsOnlyAWitnessThatVotes() {
     published.put("node2 qdevice-vote", "1");
-    assertThat(forecast()).contains("1 HA guest runs again");
+    assertThat(forecast()).contains("1 HA guest fails over");
     published.put("node2 qdevice-vote", "0");
     assertThat(forecast())
         .contains("the QDevice does not vote", "no quorum")
-        .doesNotContain("runs again");
+        .doesNotContain("fails over");
   }
 
   private String forecast() {

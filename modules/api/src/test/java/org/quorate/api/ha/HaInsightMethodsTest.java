@@ -124,7 +124,7 @@ class HaInsightMethodsTest extends HaStory {
         .containsEntry("all-ha-guests-run", 1)
         .containsEntry("lost", List.of("node1"));
     assertThat(((List<?>) row(one.getFirst()).get("text")).getFirst().toString())
-        .startsWith("If node1 fails now: 1 HA guest runs again within");
+        .startsWith("If node1 fails now: 1 HA guest fails over within");
     assertThat((List<?>) call(Verb.GET, OWN + "/forecast", Map.of())).hasSize(2);
     node("node2", 2);
     List<?> tight = (List<?>) call(Verb.GET, OWN + "/forecast", Map.of("lose", "node1"));

@@ -353,7 +353,7 @@ class HaMethodsTest extends HaStory {
     ServiceId vm = ServiceId.parse("100");
     call(Verb.POST, RESOURCES, Map.of("sid", "vm:100", "state", "ignored"));
     assertThatThrownBy(() -> resources.refuseUnmanaged(vm))
-        .hasMessageContaining("its requested state is ignored")
+        .hasMessageContaining("its requested state is 'ignored'")
         .hasMessageContaining("'ha-manager set vm:100 --state started' to manage it again");
     call(Verb.PUT, RESOURCES + "/vm:100", Map.of("state", "started"));
     resources.refuseUnmanaged(vm);

@@ -35,7 +35,7 @@ class ConfigNoticesTest {
       assertThat(new ConfigNotices(new HaFiles(tree)).all())
           .extracting(FileNotice::toString)
           .satisfiesExactly(
-              text -> assertThat(text).startsWith("corosync.conf line 2: 'version 2' is not"),
+              text -> assertThat(text).startsWith("corosync.conf line 2: cannot parse 'version 2'"),
               text -> assertThat(text).startsWith("datacenter.cfg line 1: 'keyboard de' is not"),
               text -> assertThat(text).startsWith("storage.cfg line 1: storage 'bad' has no"),
               text -> assertThat(text).startsWith("ha/rules.cfg line 1: 'node-affinity web'"),

@@ -86,7 +86,7 @@ class GroupMachineTableTest {
               "UPDATE_COMPLETE, result is the leader's",
               stage -> stage.from(PEER, stage.complete())),
           Map.entry(
-              "UPDATE_COMPLETE, result is differs from the leader's",
+              "UPDATE_COMPLETE, result is not the leader's",
               stage -> {
                 stage.application.commits = false;
                 stage.from(PEER, stage.complete());
@@ -298,7 +298,7 @@ class GroupMachineTableTest {
     @Override
     public void commit(Now now) {
       if (!commits) {
-        throw new InvalidInput("differs from the leader's");
+        throw new InvalidInput("not the leader's");
       }
     }
 

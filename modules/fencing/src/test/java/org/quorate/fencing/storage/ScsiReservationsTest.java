@@ -168,6 +168,6 @@ class ScsiReservationsTest {
     Files.writeString(uuid, "CRYPT-LUKS2-1\n");
     assertThatThrownBy(() -> volumesOn("/dev/dm-7"))
         .hasMessageContaining("only SCSI disks support reservations: remove the storage")
-        .hasMessageContaining("a fence device");
+        .hasMessageContaining("configure fence devices");
   }
 }

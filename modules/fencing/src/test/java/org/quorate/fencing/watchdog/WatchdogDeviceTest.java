@@ -243,7 +243,7 @@ class WatchdogDeviceTest {
   @Test
   void anotherProgramHoldsTheDevice() {
     driver.opensWith(-DeviceCalls.EBUSY);
-    assertThatThrownBy(played()::open).hasMessageContaining("held by another program");
+    assertThatThrownBy(played()::open).hasMessageContaining("in use by another program");
   }
 
   @Test

@@ -70,15 +70,15 @@ public final class ForecastText {
     int restarts = rows(forecast, "restarts").size();
     long down =
         rows(forecast, "stranded").stream().filter(row -> isSet((Map<?, ?>) row, "ha")).count();
-    String again =
+    String recovered =
         restarts == 0
             ? "no HA guest has to be restarted"
             : count(restarts, "HA guest")
-                + (restarts == 1 ? " runs" : " run")
-                + " again within "
+                + (restarts == 1 ? " fails over" : " fail over")
+                + " within "
                 + seconds(forecast, "seconds");
     String lacking = down == 0 ? "" : ", " + count(down, "HA guest") + " cannot";
-    return again
+    return recovered
         + lacking
         + (isSet(forecast, "settled") ? "." : "; the guest placement does not stabilize.");
   }

@@ -254,8 +254,8 @@ class ExplainerTest {
             cluster.now(), vm(100), facts(true, Map.of(), List.of(wait), Optional.empty()));
     assertThat(why.waitsFor())
         .containsExactly(
-            "vm:101 to be ready (guest agent ping, since 12 s), at most 288 s more by start order"
-                + " 'web'",
+            "vm:101 to be ready (guest agent ping, waiting for 12 s), at most 288 s more, by"
+                + " start order 'web'",
             "vm:101 is in state started on node2 and is running, but not ready ('ha-manager why vm:101')");
     assertThat(why.next()).singleElement().asString().contains("the LRM of node1 starts it");
     assertThat(why.rules())

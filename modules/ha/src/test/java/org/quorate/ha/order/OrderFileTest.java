@@ -70,7 +70,7 @@ class OrderFileTest {
     assertThat(file.problems())
         .singleElement()
         .asString()
-        .contains("circle vm:1 after vm:2 after vm:1");
+        .contains("dependency cycle vm:1 after vm:2 after vm:1");
   }
 
   @Test

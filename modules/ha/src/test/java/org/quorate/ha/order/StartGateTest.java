@@ -46,7 +46,7 @@ class StartGateTest {
             wait ->
                 assertThat(wait.sentence(12_000))
                     .isEqualTo(
-                        "vm:100 to be ready (guest agent ping, since 12 s), at most 48 s more by"
+                        "vm:100 to be ready (guest agent ping, waiting for 12 s), at most 48 s more, by"
                             + " start order 'web'"));
     assertThat(first.events()).hasSize(1);
     assertThat(decide(10_000, RequestedState.STARTED, Set.of()).events()).isEmpty();

@@ -27,7 +27,7 @@ class ProbesFileTest {
       \tcomment the shop
 
       probe: vm:101
-      \thealth check: use agent
+      \tcheck agent
       \tdisable 1
 
       """;
@@ -64,24 +64,24 @@ class ProbesFileTest {
             \tcheck ping
 
             probe: vm:3
-            \thealth check: use agent
+            \tcheck agent
             \tstrikes 1
 
             probe: vm:4
             \tcheck delay:30
 
             probe: nobody
-            \thealth check: use agent
+            \tcheck agent
 
             watch: vm:5
-            \thealth check: use agent
+            \tcheck agent
 
             probe: vm:6
             \tcheck tcp:10.0.0.7:80
             """);
     assertThat(file.checks()).containsOnlyKeys(ServiceId.parse("vm:6"));
     assertThat(file.problem("vm:1")).contains("option 'check' is missing; add it");
-    assertThat(file.problem("vm:3")).contains("'strikes' is 1: give 2 to 20");
+    assertThat(file.problem("vm:3")).contains("'strikes' is 1: use 2 to 20");
     assertThat(file.problem("vm:5")).contains("unknown type 'watch': use probe");
     assertThat(file.problems())
         .hasSize(6)
@@ -94,20 +94,18 @@ class ProbesFileTest {
     assertThat(ProbesFile.parse(PROBES).with(plain).text())
         .isEqualTo(
             PROBES
-                .replace("check http://10.0.0.7:8080/health", "health check: use agent")
+                .replace("check http://10.0.0.7:8080/health", "check agent")
                 .replace("interval 5", "interval 10")
                 .replace("\trestarts 2\n", "")
                 .replace("\tcomment the shop\n", ""));
     assertThat(ProbesFile.parse(PROBES).without(VM).checks()).doesNotContainKey(VM);
-    assertThat(ProbesFile.empty().with(plain).text())
-        .isEqualTo("probe: vm:100\n\thealth check: use agent\n");
+    assertThat(ProbesFile.empty().with(plain).text()).isEqualTo("probe: vm:100\n\tcheck agent\n");
   }
 
   @Test
   void aSecondProbeOfAGuestHasNoEffect() {
     ProbesFile file =
-        ProbesFile.parse(
-            "probe: 100\n\thealth check: use agent\n\nprobe: vm:100\n\thealth check: use agent\n");
+        ProbesFile.parse("probe: 100\n\tcheck agent\n\nprobe: vm:100\n\tcheck agent\n");
     assertThat(file.checks()).containsOnlyKeys(VM);
     assertThat(file.problem("vm:100"))
         .contains("vm:100 already has a probe: remove one of the two");
@@ -120,7 +118,7 @@ class ProbesFileTest {
                 new HealthCheck(
                     VM, new Probe.Agent(), 1, 3, 3, 120, OptionalInt.empty(), true, null))
         .isInstanceOf(InvalidInput.class)
-        .hasMessage("'interval' is 1: give 2 to 3600");
+        .hasMessage("'interval' is 1: use 2 to 3600");
   }
 
   @Property(tries = 500)
@@ -140,7 +138,7 @@ class ProbesFileTest {
                 "probe: vm:100\n",
                 "probe: 100\n",
                 "probe: ct:7\n",
-                "\thealth check: use agent\n",
+                "\tcheck agent\n",
                 "\tcheck tcp:[::1]:80\n",
                 "\tcheck http://a/\n",
                 "\tcheck delay:5\n",

@@ -46,7 +46,7 @@ class PreconditionsTest {
         .hasSize(3)
         .anyMatch(note -> note.contains("pve1 has no fence device"))
         .anyMatch(note -> note.contains("Corosync takes 8 s"))
-        .anyMatch(note -> note.contains("looks after pve2"));
+        .anyMatch(note -> note.contains("still manages pve2"));
   }
 
   @Test

@@ -30,7 +30,7 @@ class LabPlanTest {
 
   @Test
   void anImpossibleSizeIsRefused() {
-    assertThatThrownBy(() -> new LabPlan(0)).hasMessageContaining("1 to 9 nodes, not 0");
+    assertThatThrownBy(() -> new LabPlan(0)).hasMessageContaining("must be 1 to 9, not 0");
     assertThatThrownBy(() -> new LabPlan(10)).hasMessageContaining("not 10");
   }
 
